@@ -6,7 +6,11 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.v1.ErrorDetail.Applied;
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
 /**
@@ -110,7 +114,7 @@ public final class LeaderRetry {
         try (LeaderEvents.Registration registration = events.onChange(() -> changed.complete(null))) {
             if (events.leader().equals(tried)) {
                 long ms = giveUp.remainingMs();
-                Waits.awaitEvent(changed, tried.isPresent() ? Math.min(PAUSE_MS, ms) : ms);
+                awaitEvent(changed, tried.isPresent() ? Math.min(PAUSE_MS, ms) : ms);
             }
         }
     }
@@ -127,5 +131,20 @@ public final class LeaderRetry {
                         "a majority of the members must run and reach each other; see: omnirelay quorum status")
                 .setRetryDelay(RegistryException.millis(500))
                 .build());
+    }
+
+    /** Waits for an event that may not happen; false if it did not. */
+    private static boolean awaitEvent(CompletableFuture<?> event, long ms) {
+        try {
+            event.get(Math.max(1, ms), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | CancellationException e) {
+            return true; // The code that follows checks the state itself.
+        }
     }
 }

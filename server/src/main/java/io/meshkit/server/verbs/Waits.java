@@ -54,21 +54,6 @@ public final class Waits {
         }
     }
 
-    /** Waits for an event that may not happen; false if it did not. */
-    static boolean awaitEvent(CompletableFuture<?> event, long ms) {
-        try {
-            event.get(Math.max(1, ms), TimeUnit.MILLISECONDS);
-            return true;
-        } catch (TimeoutException e) {
-            return false;
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-        } catch (ExecutionException | CancellationException e) {
-            return true; // The code that follows checks the state itself.
-        }
-    }
-
     /** The registry's error inside a future's failure; anything else is a bug. */
     public static RegistryException asRegistryException(Throwable failure) {
         Throwable cause = failure;
