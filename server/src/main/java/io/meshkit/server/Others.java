@@ -2,8 +2,8 @@ package io.meshkit.server;
 
 import io.meshkit.server.leases.LeaseCalls;
 import io.meshkit.server.members.MemberCalls;
-import io.meshkit.server.verbs.LeaderCalls;
 import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.leader.LeaderCalls;
 
 /**
  * What a node asks of the other members, outside Raft.

@@ -20,7 +20,7 @@ import io.meshkit.server.node.NodeServer;
 import io.meshkit.server.observe.EntryMetrics;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
-import io.meshkit.server.verbs.Deadline;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;

@@ -2,10 +2,10 @@ package io.meshkit.server.bootstrap;
 
 import io.meshkit.raft.Member;
 import io.meshkit.server.config.ServerConfig;
-import io.meshkit.server.verbs.LeaderProposals;
 import io.meshkit.server.verbs.Minting.Minted;
 import io.meshkit.server.verbs.Minting.Minter;
 import io.meshkit.server.verbs.NodeVerbs;
+import io.meshkit.server.verbs.leader.LeaderProposals;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.NodeEndpoint;
 import io.meshkit.v1.PutIssuingPolicyRequest;

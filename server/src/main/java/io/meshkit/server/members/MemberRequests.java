@@ -5,7 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
-import io.meshkit.server.verbs.Deadline;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;

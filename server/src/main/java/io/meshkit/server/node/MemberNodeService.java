@@ -15,7 +15,7 @@ import io.meshkit.raft.Starts;
 import io.meshkit.server.bootstrap.RenewalAnswers;
 import io.meshkit.server.members.MemberAnswers;
 import io.meshkit.server.members.Upgrades;
-import io.meshkit.server.verbs.Deadline;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.JoinResponse;

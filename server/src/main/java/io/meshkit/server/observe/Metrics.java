@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaStatus;
 import io.meshkit.server.disk.DiskGate;
-import io.meshkit.server.verbs.Barrier;
+import io.meshkit.server.verbs.leader.Barrier;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.List;

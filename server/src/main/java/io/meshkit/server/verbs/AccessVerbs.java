@@ -11,6 +11,7 @@ import io.meshkit.options.Scope;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.Spiffe;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.CanIResponse;

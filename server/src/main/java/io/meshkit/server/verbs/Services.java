@@ -14,6 +14,8 @@ import io.meshkit.domain.access.VerbRule;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.NodeVerbs.Handler;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.WireForm;
 import java.util.List;

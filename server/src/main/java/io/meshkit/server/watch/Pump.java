@@ -1,7 +1,7 @@
 package io.meshkit.server.watch;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.server.verbs.Waits;
+import io.meshkit.server.verbs.waiting.Waits;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;

@@ -6,7 +6,7 @@ import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
-import io.meshkit.server.verbs.Waits;
+import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import java.util.ArrayList;
 import java.util.List;

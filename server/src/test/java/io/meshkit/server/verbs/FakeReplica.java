@@ -36,7 +36,7 @@ public final class FakeReplica implements Replica {
     public static final NodeId SELF = new NodeId("node-1");
     public static final NodeId OTHER = new NodeId("node-2");
 
-    final AtomicInteger readIndexCalls = new AtomicInteger();
+    public final AtomicInteger readIndexCalls = new AtomicInteger();
 
     /** What the next proposals fail with, in order. */
     final List<RegistryException> proposalFailures = new ArrayList<>();
@@ -145,7 +145,7 @@ public final class FakeReplica implements Replica {
                 : CompletableFuture.failedFuture(failure(ErrorCode.NO_LEADER));
     }
 
-    static RegistryException failure(ErrorCode code) {
+    public static RegistryException failure(ErrorCode code) {
         return RegistryException.of(code, "scripted", "");
     }
 

@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.capacity;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;

@@ -1,6 +1,8 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.leader;
 
 import io.meshkit.raft.Replica;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 

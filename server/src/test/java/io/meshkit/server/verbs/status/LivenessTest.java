@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

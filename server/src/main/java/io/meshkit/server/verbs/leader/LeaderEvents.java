@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.leader;
 
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;

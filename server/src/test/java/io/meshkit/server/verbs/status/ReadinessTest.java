@@ -1,7 +1,13 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.server.verbs.FakeReplica;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.leader.FakeLeader;
+import io.meshkit.server.verbs.leader.LeaderEvents;
+import io.meshkit.server.verbs.leader.LeaderRetry;
+import io.meshkit.server.verbs.waiting.Deadline;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

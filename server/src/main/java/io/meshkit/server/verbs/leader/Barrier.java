@@ -1,7 +1,9 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.leader;
 
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,8 +1,9 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.leader;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.SharedRounds;
+import io.meshkit.server.verbs.waiting.Waits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,6 +1,7 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.leader;
 
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import java.util.ArrayList;
@@ -8,13 +9,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /** The other node, that leads: keeps what it is asked until the test answers. */
-final class FakeLeader implements LeaderCalls {
-    record Forwarded(NodeId leader, Command command, long term, CompletableFuture<CommandOutcome> answer) {}
+public final class FakeLeader implements LeaderCalls {
+    public record Forwarded(NodeId leader, Command command, long term, CompletableFuture<CommandOutcome> answer) {}
 
-    record Asked(NodeId leader, CompletableFuture<Long> answer) {}
+    public record Asked(NodeId leader, CompletableFuture<Long> answer) {}
 
-    final List<Forwarded> forwarded = new ArrayList<>();
-    final List<Asked> asked = new ArrayList<>();
+    public final List<Forwarded> forwarded = new ArrayList<>();
+    public final List<Asked> asked = new ArrayList<>();
 
     @Override
     public synchronized CompletableFuture<CommandOutcome> forward(
@@ -34,13 +35,13 @@ final class FakeLeader implements LeaderCalls {
     }
 
     /** The n-th forwarded call, from 0; waits for it. */
-    synchronized Forwarded forwarded(int n) throws InterruptedException {
+    public synchronized Forwarded forwarded(int n) throws InterruptedException {
         await(forwarded, n);
         return forwarded.get(n);
     }
 
     /** The n-th read index asked for, from 0; waits for it. */
-    synchronized Asked asked(int n) throws InterruptedException {
+    public synchronized Asked asked(int n) throws InterruptedException {
         await(asked, n);
         return asked.get(n);
     }

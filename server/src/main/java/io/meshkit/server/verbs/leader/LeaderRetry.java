@@ -1,9 +1,11 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.leader;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.ErrorDetail.Applied;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;

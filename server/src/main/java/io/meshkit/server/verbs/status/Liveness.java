@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.status;
 
 import io.meshkit.raft.ReplicaStatus;
 import java.util.concurrent.TimeUnit;

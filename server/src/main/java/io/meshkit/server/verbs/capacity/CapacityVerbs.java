@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.capacity;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.StateMeta;
@@ -8,6 +8,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DirectorySize;
+import io.meshkit.server.verbs.NodeVerbs;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetCapacityRequest;
 import io.meshkit.v1.GetCapacityResponse;

@@ -1,10 +1,13 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.leader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.server.verbs.FakeReplica;
+import io.meshkit.server.verbs.Peers;
+import io.meshkit.server.verbs.waiting.Deadline;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.waiting;
 
 import io.grpc.Context;
 import java.util.concurrent.TimeUnit;

@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.status;
 
 import com.google.protobuf.Duration;
 import com.google.protobuf.util.Timestamps;
@@ -9,6 +9,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaStatus;
 import io.meshkit.server.access.AdminHorizon;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CertificateInUse;
 import io.meshkit.v1.GetQuorumStatusResponse;

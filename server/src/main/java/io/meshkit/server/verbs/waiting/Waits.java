@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.waiting;
 
 import io.grpc.Context;
 import io.meshkit.api.ErrorCode;

@@ -1,7 +1,9 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.status;
 
 import io.grpc.Context;
 import io.meshkit.api.RegistryException;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.waiting.Deadline;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 

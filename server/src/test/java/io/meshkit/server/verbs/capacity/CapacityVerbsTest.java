@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.capacity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,6 +12,10 @@ import io.meshkit.server.access.TestAccess;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionLimits;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.verbs.FakeReplica;
+import io.meshkit.server.verbs.NodeVerbs;
+import io.meshkit.server.verbs.Peers;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.GetCapacityRequest;
 import io.meshkit.v1.GetCapacityResponse;

@@ -1,4 +1,4 @@
-package io.meshkit.server.verbs;
+package io.meshkit.server.verbs.capacity;
 
 import static io.meshkit.domain.records.NamespaceQuotaKind.NAMESPACE_QUOTA;
 import static io.meshkit.domain.records.NamespaceQuotaKind.OTHERS;

@@ -1,0 +1,9 @@
+/**
+ * How much the registry holds and how much it may hold, as a verb and as metrics.
+ *
+ * <p>Called by {@link io.meshkit.server.verbs.NodeVerbs} and by scrapes of the metrics. It changes nothing.
+ */
+@NullMarked
+package io.meshkit.server.verbs.capacity;
+
+import org.jspecify.annotations.NullMarked;
