@@ -28,3 +28,4 @@ peers:
     status: alive
     adminState: cordoned
     handsOver: false
+    quarantined: false

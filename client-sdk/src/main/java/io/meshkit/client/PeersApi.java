@@ -13,9 +13,11 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.ResumePeerRequest;
 import io.meshkit.v1.UncordonPeerRequest;
+import io.meshkit.v1.UnquarantinePeerRequest;
 import io.meshkit.v1.UpdatePeerRequest;
 import java.time.Duration;
 import java.util.List;
@@ -177,6 +179,30 @@ public class PeersApi {
         return client.callAsync(
                 PeerServiceGrpc.getResumePeerMethod(),
                 ResumePeerRequest.newBuilder().setId(id).setOptions(options).build());
+    }
+
+    /** Takes the peer out of service until {@link #unquarantine}. */
+    public PeerMutationResponse quarantine(String id, MutationOptions options) {
+        return Answer.of(quarantineAsync(id, options));
+    }
+
+    public CompletableFuture<PeerMutationResponse> quarantineAsync(String id, MutationOptions options) {
+        return client.callAsync(
+                PeerServiceGrpc.getQuarantinePeerMethod(),
+                QuarantinePeerRequest.newBuilder().setId(id).setOptions(options).build());
+    }
+
+    public PeerMutationResponse unquarantine(String id, MutationOptions options) {
+        return Answer.of(unquarantineAsync(id, options));
+    }
+
+    public CompletableFuture<PeerMutationResponse> unquarantineAsync(String id, MutationOptions options) {
+        return client.callAsync(
+                PeerServiceGrpc.getUnquarantinePeerMethod(),
+                UnquarantinePeerRequest.newBuilder()
+                        .setId(id)
+                        .setOptions(options)
+                        .build());
     }
 
     public PeerMutationResponse deregister(String id, MutationOptions options) {

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Builds the update mask of a record: the fields that it sets, and those named on the command line. */
 final class Masks {
-    private static final Set<String> OWN_VERBS = Set.of("state", "admin_state", "status", "lease");
+    private static final Set<String> OWN_VERBS = Set.of("state", "admin_state", "quarantined", "status", "lease");
 
     private final TreeSet<String> paths = new TreeSet<>();
 

@@ -121,6 +121,10 @@ final class Normal {
         if (peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_UNSPECIFIED) {
             builder.setAdminState(held.getAdminState());
         }
+        if (held.getQuarantined()) {
+            // A file that is applied regularly must not undo what an operator did in an incident.
+            builder.setQuarantined(true).setAdminState(held.getAdminState());
+        }
         return builder.build();
     }
 

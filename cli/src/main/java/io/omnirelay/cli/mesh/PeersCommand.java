@@ -14,9 +14,11 @@ import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.ResumePeerRequest;
 import io.meshkit.v1.UncordonPeerRequest;
+import io.meshkit.v1.UnquarantinePeerRequest;
 import io.meshkit.v1.UpdatePeerRequest;
 import io.omnirelay.cli.output.Streams;
 import java.util.ArrayList;
@@ -247,6 +249,24 @@ final class PeersCommand {
         return mesh.mutate(
                 PeerServiceGrpc.getResumePeerMethod(),
                 ResumePeerRequest.newBuilder().setId(id).build(),
+                flags);
+    }
+
+    @Command(description = "Takes a peer out of service at once, until it is unquarantined.")
+    int quarantine(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getQuarantinePeerMethod(),
+                QuarantinePeerRequest.newBuilder().setId(id).build(),
+                flags,
+                "quarantine",
+                id);
+    }
+
+    @Command(description = "Takes a quarantined peer back into service.")
+    int unquarantine(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getUnquarantinePeerMethod(),
+                UnquarantinePeerRequest.newBuilder().setId(id).build(),
                 flags);
     }
 

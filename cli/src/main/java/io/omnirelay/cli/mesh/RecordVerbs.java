@@ -154,7 +154,12 @@ final class RecordVerbs {
 
     /** The peer without the fields that have verbs of their own. */
     static Peer description(Peer peer) {
-        return peer.toBuilder().clearAdminState().clearStatus().clearLease().build();
+        return peer.toBuilder()
+                .clearAdminState()
+                .clearQuarantined()
+                .clearStatus()
+                .clearLease()
+                .build();
     }
 
     /** As {@link #creation}, for a record that the registry does not have yet. */

@@ -10,6 +10,7 @@ import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.ResumePeerRequest;
 import io.meshkit.v1.UncordonPeerRequest;
 import io.meshkit.v1.UpdateClusterRequest;
@@ -46,7 +47,7 @@ final class StateSteps {
     /** Makes the peer accept work again. Sent first: shards of the same file may be assigned to it. */
     static List<Message> opening(Peer wanted, PeerAdminState from) {
         PeerAdminState to = wanted.getAdminState();
-        if (to == from || to == PeerAdminState.PEER_ADMIN_STATE_UNSPECIFIED) {
+        if (to == from || to == PeerAdminState.PEER_ADMIN_STATE_UNSPECIFIED || wanted.getQuarantined()) {
             return List.of();
         }
         return switch (from) {
@@ -75,7 +76,9 @@ final class StateSteps {
         String id = wanted.getId();
         List<Message> steps = new ArrayList<>();
         PeerAdminState to = wanted.getAdminState();
-        if (to != from) {
+        if (wanted.getQuarantined()) {
+            steps.add(QuarantinePeerRequest.newBuilder().setId(id).build());
+        } else if (to != from) {
             boolean drains =
                     to == PeerAdminState.PEER_ADMIN_STATE_DRAINING || to == PeerAdminState.PEER_ADMIN_STATE_DRAINED;
             if (to == PeerAdminState.PEER_ADMIN_STATE_CORDONED) {

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 final class Tables {
     static final Table<Peer> PEERS = Table.<Peer>builder()
             .name("ID", Peer::getId)
-            .state("STATE", p -> Names.of(p.getAdminState()))
+            .state("STATE", p -> p.getQuarantined() ? "quarantined" : Names.of(p.getAdminState()))
             .state("STATUS", p -> Names.of(p.getStatus()))
             .text("ROLE", Peer::getRole)
             .text("CLUSTER", Peer::getClusterId)

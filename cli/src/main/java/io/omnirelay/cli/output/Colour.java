@@ -31,7 +31,7 @@ public enum Colour {
                     "candidate",
                     "retiring",
                     "moving" -> YELLOW;
-            case "left", "disabled", "down", "diverged", "failed" -> RED;
+            case "left", "quarantined", "disabled", "down", "diverged", "failed" -> RED;
             default -> NONE;
         };
     }

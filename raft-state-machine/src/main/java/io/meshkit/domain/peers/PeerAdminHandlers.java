@@ -11,8 +11,10 @@ import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.ResumePeerRequest;
 import io.meshkit.v1.UncordonPeerRequest;
+import io.meshkit.v1.UnquarantinePeerRequest;
 import java.util.List;
 import java.util.function.Function;
 
@@ -25,7 +27,15 @@ public final class PeerAdminHandlers {
                 verb(CordonPeerRequest.getDefaultInstance(), CordonPeerRequest::getId, PeerAdminHandlers::cordon),
                 verb(UncordonPeerRequest.getDefaultInstance(), UncordonPeerRequest::getId, PeerAdminHandlers::uncordon),
                 verb(DrainPeerRequest.getDefaultInstance(), DrainPeerRequest::getId, PeerAdminHandlers::drain),
-                verb(ResumePeerRequest.getDefaultInstance(), ResumePeerRequest::getId, PeerAdminHandlers::resume));
+                verb(ResumePeerRequest.getDefaultInstance(), ResumePeerRequest::getId, PeerAdminHandlers::resume),
+                verb(
+                        QuarantinePeerRequest.getDefaultInstance(),
+                        QuarantinePeerRequest::getId,
+                        PeerAdminHandlers::quarantine),
+                verb(
+                        UnquarantinePeerRequest.getDefaultInstance(),
+                        UnquarantinePeerRequest::getId,
+                        PeerAdminHandlers::unquarantine));
     }
 
     private static <Q extends Message> CommandHandler<Q> verb(
@@ -83,6 +93,9 @@ public final class PeerAdminHandlers {
     }
 
     private static Decision<Peer> resume(CommandContext context, ResumePeerRequest request, Peer peer) {
+        if (peer.getQuarantined()) {
+            return inQuarantine(peer, "resumed");
+        }
         return switch (peer.getAdminState()) {
             case PEER_ADMIN_STATE_ACTIVE, PEER_ADMIN_STATE_DRAINING, PEER_ADMIN_STATE_DRAINED ->
                 moved(peer, PeerAdminState.PEER_ADMIN_STATE_ACTIVE);
@@ -91,12 +104,37 @@ public final class PeerAdminHandlers {
         };
     }
 
+    /** A quarantine is a drain that is locked, so whatever avoids a draining peer avoids this one. */
+    private static Decision<Peer> quarantine(CommandContext context, QuarantinePeerRequest request, Peer peer) {
+        boolean hasShards = PeerDuties.remaining(context.view(), peer.getId()) != null;
+        return Decision.put(peer.toBuilder()
+                .setQuarantined(true)
+                .setAdminState(
+                        hasShards ? PeerAdminState.PEER_ADMIN_STATE_DRAINING : PeerAdminState.PEER_ADMIN_STATE_DRAINED)
+                .setHandsOver(hasShards)
+                .build());
+    }
+
+    private static Decision<Peer> unquarantine(CommandContext context, UnquarantinePeerRequest request, Peer peer) {
+        return peer.getQuarantined()
+                ? moved(peer.toBuilder().clearQuarantined().build(), PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
+                : Decision.put(peer);
+    }
+
+    static Decision<Peer> inQuarantine(Peer peer, String what) {
+        return Decision.refuse(Errors.precondition(
+                "peer " + peer.getId() + " is quarantined and cannot be " + what, "unquarantine it first"));
+    }
+
     private static Decision<Peer> moved(Peer peer, PeerAdminState state) {
         return Decision.put(
                 peer.toBuilder().setAdminState(state).clearHandsOver().build());
     }
 
     private static Decision<Peer> illegal(Peer peer, String what, String hint) {
+        if (peer.getQuarantined()) {
+            return inQuarantine(peer, what);
+        }
         String state = peer.getAdminState().name().substring("PEER_ADMIN_STATE_".length());
         return Decision.refuse(
                 Errors.precondition("peer " + peer.getId() + " is " + state + " and cannot be " + what, hint));

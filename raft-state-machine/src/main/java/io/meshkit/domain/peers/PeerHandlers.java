@@ -118,6 +118,7 @@ public final class PeerHandlers {
                     asked.toBuilder()
                             .clearLease()
                             .clearHandsOver()
+                            .clearQuarantined()
                             .setStatus(PeerStatus.PEER_STATUS_ALIVE)
                             .setAdminState(PeerAdminState.PEER_ADMIN_STATE_ACTIVE)));
         }
@@ -125,7 +126,8 @@ public final class PeerHandlers {
                 .clearLease()
                 .setStatus(current.getStatus())
                 .setAdminState(current.getAdminState())
-                .setHandsOver(current.getHandsOver());
+                .setHandsOver(current.getHandsOver())
+                .setQuarantined(current.getQuarantined());
         if (current.hasLease()) {
             candidate.setLease(current.getLease());
         }
@@ -213,6 +215,10 @@ public final class PeerHandlers {
     }
 
     private static Decision<Peer> deregister(CommandContext context, DeregisterPeerRequest request, Peer current) {
+        if (current.getQuarantined()) {
+            // Without its record, the peer could register as a new one.
+            return PeerAdminHandlers.inQuarantine(current, "deregistered");
+        }
         ErrorDetail busy = PeerDuties.remaining(context.view(), current.getId());
         return busy == null ? Decision.remove() : Decision.refuse(busy);
     }

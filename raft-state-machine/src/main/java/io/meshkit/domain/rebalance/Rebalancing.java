@@ -193,7 +193,7 @@ public final class Rebalancing {
         return requests.stream().<Message>map(MoveShardsRequest.Builder::build).toList();
     }
 
-    /** Without a better one the shard keeps its owner, unless that has left: it shall not be active in its name. */
+    /** Without a better one the shard keeps its owner, unless that has left or is quarantined. */
     private String nextOwner(Balancer balancer, Slot slot) {
         Peer peer = slot.owner().isEmpty() ? null : PEER.get(view, PEER.ref(slot.owner()));
         boolean isMoved = !fleet.policy().isManual() || (peer != null && peer.getHandsOver());
@@ -201,7 +201,9 @@ public final class Rebalancing {
         if (node != null) {
             return node.id();
         }
-        return peer == null || peer.getStatus() == PeerStatus.PEER_STATUS_LEFT ? "" : slot.owner();
+        return peer == null || peer.getStatus() == PeerStatus.PEER_STATUS_LEFT || peer.getQuarantined()
+                ? ""
+                : slot.owner();
     }
 
     // ---- applying it ------------------------------------------------------------------------------------------

@@ -207,6 +207,10 @@ public final class ShardHandlers {
             return Errors.precondition(
                     "peer " + id + " has left", "assign the shard to a peer that is ALIVE, or register this one again");
         }
+        if (peer.getQuarantined()) {
+            return Errors.precondition(
+                    "peer " + id + " is quarantined", "assign the shard to an ACTIVE peer, or unquarantine this one");
+        }
         if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_ACTIVE) {
             return Errors.precondition(
                     "peer " + id + " takes nothing new: it is "

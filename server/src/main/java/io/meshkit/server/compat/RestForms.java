@@ -171,7 +171,8 @@ final class RestForms {
         }
         return ControlPeer.newBuilder()
                 .setNodeId(peer.getId())
-                .setStatus(status(peer.getStatus()))
+                // These clients know no admin state: only the status keeps them away from a peer.
+                .setStatus(status(peer.getQuarantined() ? PeerStatus.PEER_STATUS_LEFT : peer.getStatus()))
                 .setLastSeen(
                         peer.getHealth().hasReportedAt()
                                 ? peer.getHealth().getReportedAt()

@@ -63,6 +63,7 @@ final class Changes {
         return before.getStatus() != after.getStatus()
                 || before.getAdminState() != after.getAdminState()
                 || before.getHandsOver() != after.getHandsOver()
+                || before.getQuarantined() != after.getQuarantined()
                 || !before.getZone().equals(after.getZone())
                 || !before.getRegion().equals(after.getRegion())
                 || !before.getRole().equals(after.getRole())

@@ -28,6 +28,10 @@ const actions = {
   drained: [['ResumePeer', 'resume', 'Resume']],
 };
 
+const actionsOf = peer => (peer.quarantined
+  ? [['UnquarantinePeer', 'unquarantine', 'Unquarantine']]
+  : [...actions[peer.adminState], ['QuarantinePeer', 'quarantine', 'Quarantine']]);
+
 const deregister = peer => ({
   verb: 'DeregisterPeer',
   on: {name: peer.id, clusterId: peer.clusterId},
@@ -105,7 +109,7 @@ export function peerPanel(peer, id, state) {
       <h2 id="peer">${peer.id}</h2>
       <p class="verdict ${condition}">${sign(condition)} ${condition} <span class="soft">${since(peer)}</span></p>
       <div class="actions">
-        ${actions[peer.adminState].map(each => button(changeOf(peer, each)))}${peer.status === 'left' ? button(deregister(peer)) : ''}
+        ${actionsOf(peer).map(each => button(changeOf(peer, each)))}${peer.status === 'left' && !peer.quarantined ? button(deregister(peer)) : ''}
       </div>
       <dl>
         ${field('Owns', load())}
@@ -113,7 +117,7 @@ export function peerPanel(peer, id, state) {
         ${field('Cluster', peer.clusterId)}
         ${field('Place', [peer.region, peer.zone].filter(Boolean).join(' / '))}
         ${field('Version', peer.meshVersion)}
-        ${field('Administration', peer.adminState)}
+        ${field('Administration', peer.quarantined ? 'quarantined' : peer.adminState)}
         ${field('Lease', lease(peer))}
         ${field('Health', health(peer.health))}
         ${field('Addresses', peer.endpoints.length > 0 && peer.endpoints.map(each => html`<div>${each.address} <span class="soft">${each.transport}</span></div>`))}

@@ -131,6 +131,15 @@ class ControlFormsTest {
     }
 
     @Test
+    void rest_quarantinedPeer_hasLeft() {
+        Peer peer = Peer.newBuilder()
+                .setStatus(PeerStatus.PEER_STATUS_ALIVE)
+                .setQuarantined(true)
+                .build();
+        assertThat(RestForms.peer(peer).getStatus()).isEqualTo("Left");
+    }
+
+    @Test
     void grpc_numbersOfFieldsAndStates_areTheOriginals() throws Exception {
         ShardDiffNotification told = GrpcForms.diff(diff());
 
