@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import java.time.Duration;
+import java.util.function.LongPredicate;
 
 /**
  * Whether a process may act on what its lease gives it: as long as a third of the TTL is left, by its own clock. That third is
@@ -10,12 +11,13 @@ import java.time.Duration;
 final class Authority {
     private static final int MARGIN_SHARE = 3;
 
-    private final LeaseHandle lease;
+    private final LongPredicate goodFor;
     private final long marginNanos;
     private volatile boolean over;
 
-    Authority(LeaseHandle lease, Duration ttl) {
-        this.lease = lease;
+    /** @param goodFor whether the lease is certainly alive for so many nanoseconds more */
+    Authority(LongPredicate goodFor, Duration ttl) {
+        this.goodFor = goodFor;
         this.marginNanos = ttl.toNanos() / MARGIN_SHARE;
     }
 
@@ -23,7 +25,7 @@ final class Authority {
         if (over) {
             return false;
         }
-        if (lease.isGoodFor(marginNanos)) {
+        if (goodFor.test(marginNanos)) {
             return true;
         }
         over = true;

@@ -56,12 +56,6 @@ final class AutoTransport implements NodeTransport {
     private TransportStats.@Nullable Probe lastProbe;
     private boolean closed;
 
-    /** Runs a task after a pause; false if the client is closed. */
-    @FunctionalInterface
-    interface Scheduler {
-        boolean later(Runnable task, long delayNanos);
-    }
-
     /** @throws RuntimeException as {@link NodeChannels#channel} */
     AutoTransport(NodeChannels channels, TransportCounts counts, DowngradeLog log, Scheduler scheduler) {
         this.channels = channels;

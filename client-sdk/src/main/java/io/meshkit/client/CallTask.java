@@ -341,7 +341,7 @@ final class CallTask<Q extends Message, R extends Message> {
         if (!failure.connected() && router.isClosed(settings.node() == null ? null : router.find(settings.node()))) {
             return 0;
         }
-        return context.retryPolicy().backoffNanos(rounds++);
+        return Backoff.nanos(context.retryPolicy(), rounds++);
     }
 
     /**

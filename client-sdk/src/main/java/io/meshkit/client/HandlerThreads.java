@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.client.AutoTransport.Scheduler;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;

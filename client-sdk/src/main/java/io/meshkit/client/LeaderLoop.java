@@ -179,7 +179,7 @@ public final class LeaderLoop implements AutoCloseable {
     /** So that a work which returns at once, or a registry that refuses, is not asked without a pause. */
     private boolean pause(int failures) {
         try {
-            Thread.sleep(Duration.ofNanos(client.retryPolicy().backoffNanos(Math.min(failures, 62)))
+            Thread.sleep(Duration.ofNanos(Backoff.nanos(client.retryPolicy(), Math.min(failures, 62)))
                     .toMillis());
             return true;
         } catch (InterruptedException e) {

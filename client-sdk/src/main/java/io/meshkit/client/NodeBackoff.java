@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.client.AutoTransport.Scheduler;
 import io.meshkit.client.Failures.Failure;
 import java.util.function.IntToLongFunction;
 import java.util.function.LongSupplier;

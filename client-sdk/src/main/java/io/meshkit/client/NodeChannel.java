@@ -2,7 +2,6 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.AutoTransport.Scheduler;
 import io.meshkit.client.Failures.Failure;
 import io.meshkit.client.NodeTransport.Route;
 import io.omnirelay.transport.TlsSource;
@@ -34,7 +33,7 @@ final class NodeChannel {
         this.nanoTime = context::nanoTime;
         this.backoff = new NodeBackoff(
                 nanoTime,
-                context.retryPolicy()::backoffNanos,
+                round -> Backoff.nanos(context.retryPolicy(), round),
                 context::later,
                 () -> context.permits().serve(this));
     }

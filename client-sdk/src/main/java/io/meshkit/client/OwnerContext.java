@@ -23,7 +23,11 @@ interface OwnerContext {
     /** @param round 0 for the first pause */
     long backoffNanos(int round);
 
-    LeaseKeeper keeper();
+    /** Keeps alive a lease whose request was sent at that time. */
+    LeaseHandle keep(long id, Duration ttl, long sentNanos, LeaseListener listener);
+
+    /** Whether the lease is certainly alive for that much longer; takes no lock. */
+    boolean isGoodFor(LeaseHandle lease, long nanos);
 
     /** Where users' code runs. */
     Executor callbacks();

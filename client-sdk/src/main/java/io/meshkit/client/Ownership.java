@@ -108,12 +108,17 @@ final class Ownership {
 
         @Override
         public long backoffNanos(int round) {
-            return client.retryPolicy().backoffNanos(round);
+            return Backoff.nanos(client.retryPolicy(), round);
         }
 
         @Override
-        public LeaseKeeper keeper() {
-            return client.keeper();
+        public LeaseHandle keep(long id, Duration ttl, long sentNanos, LeaseListener listener) {
+            return client.keeper().keep(id, ttl, sentNanos, listener);
+        }
+
+        @Override
+        public boolean isGoodFor(LeaseHandle lease, long nanos) {
+            return lease.isGoodFor(nanos);
         }
 
         @Override

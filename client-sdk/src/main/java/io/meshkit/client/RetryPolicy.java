@@ -1,7 +1,6 @@
 package io.meshkit.client;
 
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * When the next attempt is made. The deadline of the call bounds the number of attempts.
@@ -24,19 +23,5 @@ public record RetryPolicy(Duration initialBackoff, Duration maxBackoff, Duration
         if (attemptTimeout.isZero() || attemptTimeout.isNegative()) {
             throw new IllegalArgumentException("attemptTimeout must be positive: " + attemptTimeout);
         }
-    }
-
-    /**
-     * A random pause: between half and all of the bound, so that clients that failed together do not return together.
-     *
-     * @param round 0 for the first pause of the call
-     */
-    long backoffNanos(int round) {
-        long bound = initialBackoff.toNanos();
-        for (int i = 0; i < round && bound < maxBackoff.toNanos(); i++) {
-            bound *= 2;
-        }
-        bound = Math.min(bound, maxBackoff.toNanos());
-        return bound / 2 + ThreadLocalRandom.current().nextLong(bound / 2 + 1);
     }
 }

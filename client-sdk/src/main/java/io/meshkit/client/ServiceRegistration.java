@@ -256,7 +256,7 @@ public final class ServiceRegistration implements AutoCloseable {
     private void again(Runnable step) {
         long pauseNanos;
         synchronized (this) {
-            pauseNanos = client.retryPolicy().backoffNanos(Math.min(failures++, 62));
+            pauseNanos = Backoff.nanos(client.retryPolicy(), Math.min(failures++, 62));
         }
         var unused = client.later(() -> steps.execute(step), pauseNanos);
     }

@@ -321,7 +321,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
             tried.clear();
             boolean away = !failure.connected()
                     && router.isClosed(settings.node() == null ? null : router.find(settings.node()));
-            nanos = away ? 0 : context.retryPolicy().backoffNanos(rounds++);
+            nanos = away ? 0 : Backoff.nanos(context.retryPolicy(), rounds++);
         }
         if (detail.hasRetryDelay() && (roundOver || detail.getCode().equals(ErrorCode.OVERLOADED.name()))) {
             nanos = Math.max(

@@ -136,18 +136,17 @@ final class WorkerLease {
             return;
         }
         id = lease;
-        LeaseHandle taken = context.keeper()
-                .keep(
-                        lease,
-                        ttl,
-                        sentNanos,
-                        reason -> steps.execute(() -> {
-                            if (handle != null && handle.id() == lease) {
-                                suspend(reason);
-                            }
-                        }));
+        LeaseHandle taken = context.keep(
+                lease,
+                ttl,
+                sentNanos,
+                reason -> steps.execute(() -> {
+                    if (handle != null && handle.id() == lease) {
+                        suspend(reason);
+                    }
+                }));
         handle = taken;
-        authority = new Authority(taken, ttl);
+        authority = new Authority(nanos -> context.isGoodFor(taken, nanos), ttl);
         events.resumed(lease, authority);
     }
 

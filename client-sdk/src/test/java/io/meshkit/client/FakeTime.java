@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /** A clock that stands still until a test moves it, and what is due by it. For one thread. */
-final class FakeTime implements AutoTransport.Scheduler {
+final class FakeTime implements Scheduler {
     private record Due(long atNanos, Runnable task) {}
 
     private final List<Due> due = new ArrayList<>();

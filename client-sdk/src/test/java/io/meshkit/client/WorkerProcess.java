@@ -152,8 +152,13 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     }
 
     @Override
-    public LeaseKeeper keeper() {
-        return keeper;
+    public LeaseHandle keep(long id, Duration ttl, long sentNanos, LeaseListener listener) {
+        return keeper.keep(id, ttl, sentNanos, listener);
+    }
+
+    @Override
+    public boolean isGoodFor(LeaseHandle lease, long nanos) {
+        return lease.isGoodFor(nanos);
     }
 
     @Override

@@ -1,0 +1,22 @@
+package io.meshkit.client;
+
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The pauses between attempts that a {@link RetryPolicy} asks for. */
+final class Backoff {
+    private Backoff() {}
+
+    /**
+     * A random pause: between half and all of the bound, so that clients that failed together do not return together.
+     *
+     * @param round 0 for the first pause of the call
+     */
+    static long nanos(RetryPolicy policy, int round) {
+        long bound = policy.initialBackoff().toNanos();
+        for (int i = 0; i < round && bound < policy.maxBackoff().toNanos(); i++) {
+            bound *= 2;
+        }
+        bound = Math.min(bound, policy.maxBackoff().toNanos());
+        return bound / 2 + ThreadLocalRandom.current().nextLong(bound / 2 + 1);
+    }
+}
