@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;

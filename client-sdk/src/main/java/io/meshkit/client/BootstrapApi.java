@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.DeleteIssuingPolicyRequest;
 import io.meshkit.v1.GetCertificateRequest;

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterMutationResponse;
 import io.meshkit.v1.ClusterServiceGrpc;

@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import com.google.protobuf.Struct;
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ConfigServiceGrpc;

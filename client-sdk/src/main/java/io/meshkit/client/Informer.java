@@ -2,7 +2,11 @@ package io.meshkit.client;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.InformerCache.Delta;
+import io.meshkit.client.internal.threads.Callbacks;
+import io.meshkit.client.internal.watches.InformerCache;
+import io.meshkit.client.internal.watches.InformerCache.Delta;
+import io.meshkit.client.internal.watches.InformerFullException;
+import io.meshkit.client.internal.watches.RecordType;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.Leadership;

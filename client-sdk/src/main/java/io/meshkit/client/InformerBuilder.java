@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.client.internal.watches.RecordType;
 import io.meshkit.v1.WatchOptions;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.joining.Pkcs10;
+import io.meshkit.client.internal.joining.TrustAnchor;
 import io.meshkit.v1.Attestation;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.JoinRequest;

@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.v1.MutationOptions;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;

@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.GetLeadershipRequest;
 import io.meshkit.v1.GetLeadershipResponse;

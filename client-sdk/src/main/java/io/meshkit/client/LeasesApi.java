@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.GetLeaseSummaryRequest;
 import io.meshkit.v1.GetLeaseSummaryResponse;
 import io.meshkit.v1.KeepAliveRequest;

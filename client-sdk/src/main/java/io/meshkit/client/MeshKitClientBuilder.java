@@ -1,5 +1,9 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.calls.DowngradeLog;
+import io.meshkit.client.internal.calls.Security;
+import io.meshkit.client.internal.threads.Callbacks;
+import io.meshkit.client.internal.threads.Observers;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

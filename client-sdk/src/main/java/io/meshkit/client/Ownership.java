@@ -2,6 +2,8 @@ package io.meshkit.client;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.client.internal.calls.Backoff;
+import io.meshkit.client.internal.shards.OwnerContext;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.WatchPeersRequest;

@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.shards.PeerHold;
 import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;

@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import com.google.protobuf.util.Durations;
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.DrainPeerRequest;

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ActionPolicyMutationResponse;
 import io.meshkit.v1.Approval;

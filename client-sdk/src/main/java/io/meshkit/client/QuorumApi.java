@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.CreateSnapshotRequest;

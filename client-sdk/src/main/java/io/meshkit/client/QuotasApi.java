@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.DeleteQuotaRequest;
 import io.meshkit.v1.GetQuotaRequest;
 import io.meshkit.v1.GetQuotaResponse;

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.CancelRebalancePlanRequest;
 import io.meshkit.v1.CreateRebalancePlanRequest;

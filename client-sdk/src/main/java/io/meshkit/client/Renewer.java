@@ -5,6 +5,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
+import io.meshkit.client.internal.joining.Pkcs10;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.MutationOptions;

@@ -1,6 +1,18 @@
 package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.shards.Authority;
+import io.meshkit.client.internal.shards.HandlerCalls;
+import io.meshkit.client.internal.shards.HandlerThreads;
+import io.meshkit.client.internal.shards.HeldShard;
+import io.meshkit.client.internal.shards.OwnerContext;
+import io.meshkit.client.internal.shards.PeerHold;
+import io.meshkit.client.internal.shards.ShardClaims;
+import io.meshkit.client.internal.shards.ShardFeed;
+import io.meshkit.client.internal.shards.ShardSlots;
+import io.meshkit.client.internal.shards.Steps;
+import io.meshkit.client.internal.shards.SureCalls;
+import io.meshkit.client.internal.shards.WorkerLease;
 import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.OwnershipServiceGrpc;
 import io.meshkit.v1.PageRequest;

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.GetVersionsRequest;
 import io.meshkit.v1.GetVersionsResponse;
 import io.meshkit.v1.ListVersionsRequest;

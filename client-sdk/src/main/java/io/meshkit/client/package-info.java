@@ -7,6 +7,10 @@
  *
  * <p>Called by the CLI, the test tools and third parties. Invariants: a mutation keeps its request id over all of
  * its attempts, a rejection is never retried, and a call never takes longer than its deadline.
+ *
+ * <p>This package is the whole API. The machinery is in {@code internal.calls}, {@code .watches}, {@code .shards},
+ * {@code .joining} and {@code .threads}, which the module does not export and any release may change. The few helpers
+ * that remain here use package-private members of the public classes.
  */
 @NullMarked
 package io.meshkit.client;

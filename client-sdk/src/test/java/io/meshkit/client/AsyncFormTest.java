@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.threads.UserFuture;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.GetPeerResponse;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.joining.Pkcs10;
 import io.meshkit.v1.JoinResponse;
 import java.io.IOException;
 import java.nio.file.Path;

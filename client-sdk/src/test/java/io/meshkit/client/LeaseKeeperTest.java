@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.joining.Pkcs10;
 import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.NodeEndpoint;
 import io.omnirelay.pki.CertificateAuthority;

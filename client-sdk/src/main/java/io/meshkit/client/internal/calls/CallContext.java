@@ -1,0 +1,36 @@
+package io.meshkit.client.internal.calls;
+
+import com.google.protobuf.Message;
+import io.grpc.Metadata;
+import io.meshkit.client.CallReport;
+import io.meshkit.client.ClientObserver;
+import io.meshkit.client.RetryPolicy;
+
+/** What the calls of one client share. Thread-safe. */
+public interface CallContext {
+
+    NodeRouter router();
+
+    /** Those who wait for a node that may be tried. */
+    PermitQueue permits();
+
+    /** As {@link System#nanoTime}. */
+    long nanoTime();
+
+    RetryPolicy retryPolicy();
+
+    /** Fresh headers for one attempt. */
+    Metadata headers();
+
+    /** Runs the task after the pause, on a thread where it must not block; false if the client is closed. */
+    boolean later(Runnable task, long delayNanos);
+
+    /** Tells whoever watches the calls. */
+    void ended(CallReport report);
+
+    /** Is told of calls, watches and leases. */
+    ClientObserver observer();
+
+    /** Learns who leads from an answer. */
+    void observe(NodeChannel node, MethodTraits traits, Message response);
+}

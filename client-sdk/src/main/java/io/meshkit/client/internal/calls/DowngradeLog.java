@@ -1,0 +1,33 @@
+package io.meshkit.client.internal.calls;
+
+import io.meshkit.client.DowngradeEvent;
+import io.meshkit.client.TransportStats;
+import io.meshkit.client.internal.threads.Callbacks;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** The last downgrades of one client, and who wants to know of them. Thread-safe. */
+public final class DowngradeLog {
+    private final Deque<DowngradeEvent> recent = new ArrayDeque<>();
+    private final List<Consumer<DowngradeEvent>> listeners;
+
+    public DowngradeLog(List<Consumer<DowngradeEvent>> listeners) {
+        this.listeners = List.copyOf(listeners);
+    }
+
+    void add(DowngradeEvent event) {
+        synchronized (this) {
+            if (recent.size() == TransportStats.RECENT_MAX) {
+                recent.removeFirst();
+            }
+            recent.addLast(event);
+        }
+        listeners.forEach(listener -> Callbacks.tell("a listener to downgrades", () -> listener.accept(event)));
+    }
+
+    public synchronized List<DowngradeEvent> recent() {
+        return List.copyOf(recent);
+    }
+}

@@ -1,0 +1,212 @@
+package io.meshkit.client.internal.calls;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.DowngradeEvent;
+import io.meshkit.client.DowngradeReason;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.TransportKind;
+import io.meshkit.client.TransportMode;
+import io.meshkit.client.TransportStats;
+import io.meshkit.client.internal.calls.Failures.Failure;
+import io.meshkit.client.internal.calls.NodeTransport.Route;
+import io.meshkit.client.internal.threads.Scheduler;
+import io.omnirelay.transport.TlsSource;
+import io.omnirelay.transport.client.SharedTls;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** One node with its channels and what the last attempts said about it. Thread-safe. */
+public final class NodeChannel {
+    /** How long an unreachable node is passed over while others are left. */
+    private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final NodeChannels channels;
+    private final TransportCounts counts;
+    private final NodeTransport transport;
+    private final NodeBackoff backoff;
+    private final LongSupplier nanoTime;
+    private volatile long avoidUntilNanos;
+    private volatile boolean avoided;
+
+    NodeChannel(NodeChannels channels, TransportCounts counts, NodeTransport transport, CallContext context) {
+        this.channels = channels;
+        this.counts = counts;
+        this.transport = transport;
+        this.nanoTime = context::nanoTime;
+        this.backoff = new NodeBackoff(
+                nanoTime,
+                round -> Backoff.nanos(context.retryPolicy(), round),
+                context::later,
+                () -> context.permits().serve(this));
+    }
+
+    /**
+     * Makes the channel of the preferred transport; connects with the first call.
+     *
+     * @throws IllegalArgumentException      if the TLS material does not hold
+     * @throws RegistryException             INVALID_REQUEST if the mode needs a port that is not known
+     * @throws UnsupportedOperationException if the mode allows HTTP/3 only, and this machine cannot
+     */
+    public static NodeChannel open(
+            Endpoint endpoint,
+            SharedTls tls,
+            TransportMode mode,
+            boolean sessions,
+            DowngradeLog log,
+            CallContext context) {
+        NodeChannels channels = new NodeChannels(endpoint, tls, sessions ? context::headers : null);
+        TransportCounts counts = new TransportCounts();
+        NodeTransport transport = switch (mode) {
+            case AUTO -> auto(channels, counts, log, context::later);
+            case HTTP3 -> new FixedTransport(channels, TransportKind.HTTP3, null);
+            case HTTP2 -> new FixedTransport(channels, TransportKind.HTTP2, null);
+            case GRPC -> new FixedTransport(channels, TransportKind.GRPC, null);
+        };
+        return new NodeChannel(channels, counts, transport, context);
+    }
+
+    private static NodeTransport auto(
+            NodeChannels channels, TransportCounts counts, DowngradeLog log, Scheduler scheduler) {
+        if (channels.endpoint().httpsPort() == 0) {
+            return without(channels, counts, log, TransportKind.GRPC, DowngradeReason.POLICY, "no HTTPS port is known");
+        }
+        try {
+            return new AutoTransport(channels, counts, log, scheduler);
+        } catch (UnsupportedOperationException e) {
+            return without(
+                    channels,
+                    counts,
+                    log,
+                    TransportKind.HTTP2,
+                    DowngradeReason.UNAVAILABLE,
+                    String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static NodeTransport without(
+            NodeChannels channels,
+            TransportCounts counts,
+            DowngradeLog log,
+            TransportKind kind,
+            DowngradeReason reason,
+            String detail) {
+        DowngradeEvent event = new DowngradeEvent(
+                channels.endpoint().node(), TransportKind.HTTP3, kind, reason, detail, Instant.now());
+        NodeTransport transport = new FixedTransport(channels, kind, event);
+        counts.downgraded(reason);
+        log.add(event);
+        return transport;
+    }
+
+    /**
+     * Reads the TLS files.
+     *
+     * @return reads them again for each connection
+     * @throws RegistryException INVALID_REQUEST if one cannot be read
+     */
+    public static TlsSource tls(Security security) {
+        try {
+            return new ReloadingTlsSource(security);
+        } catch (IOException e) {
+            throw unusable(e);
+        }
+    }
+
+    /** What a caller is told about TLS files that do not hold. */
+    public static RegistryException unusable(Exception cause) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot use the TLS files: " + cause,
+                "Check ca, certificate and key: PEM, and the key unencrypted PKCS #8.",
+                cause);
+    }
+
+    public Endpoint endpoint() {
+        return channels.endpoint();
+    }
+
+    public String node() {
+        return endpoint().node();
+    }
+
+    /** Begins an attempt; null while the node is away and none is permitted. */
+    public @Nullable AttemptPermit enter() {
+        long attempt = backoff.enter();
+        return attempt < 0 ? null : new AttemptPermit(this, attempt);
+    }
+
+    /** Whether an attempt is permitted now. */
+    boolean isOpen() {
+        return backoff.isOpen();
+    }
+
+    /** How long until an attempt is permitted; 0 if that depends on the one under way. */
+    long heldNanos() {
+        return backoff.heldNanos();
+    }
+
+    /** Why the node is away; null if nothing says that it is. */
+    @Nullable
+    Failure away() {
+        return backoff.why();
+    }
+
+    void choose(Consumer<Route> then) {
+        if (backoff.why() != null) {
+            channels.resetBackoff();
+        }
+        transport.choose(route -> {
+            counts.called(route.kind());
+            then.accept(route);
+        });
+    }
+
+    void connected(long attempt) {
+        backoff.connected(attempt);
+    }
+
+    void failed(long attempt, Route route, Failure failure) {
+        avoidUntilNanos = nanoTime.getAsLong() + AVOID_NANOS;
+        avoided = true;
+        transport.failed(route, failure.connected());
+        if (failure.connected()) {
+            backoff.connected(attempt);
+        } else {
+            channels.resetBackoff();
+            backoff.missed(attempt, failure);
+        }
+    }
+
+    void answered(Route route) {
+        avoided = false;
+        transport.answered(route);
+        backoff.reached();
+    }
+
+    void ended(long attempt) {
+        backoff.left(attempt);
+    }
+
+    boolean isAvoided() {
+        return avoided && avoidUntilNanos - nanoTime.getAsLong() > 0;
+    }
+
+    public TransportStats.Node stats() {
+        return transport.stats(counts);
+    }
+
+    public void reconnect() {
+        channels.reconnect();
+    }
+
+    /** Ends all calls at once. */
+    public void close() {
+        transport.close();
+        channels.close();
+    }
+}

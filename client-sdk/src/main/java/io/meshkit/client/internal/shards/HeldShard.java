@@ -1,0 +1,71 @@
+package io.meshkit.client.internal.shards;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.OwnedShard;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Shard;
+
+/** One hold of one shard. It is over when the process has let go, or when its authority is. */
+public final class HeldShard implements OwnedShard {
+    private final long epoch;
+    private final Authority authority;
+    private volatile Shard record;
+    private volatile boolean over;
+
+    HeldShard(Shard record, long epoch, Authority authority) {
+        this.record = record;
+        this.epoch = epoch;
+        this.authority = authority;
+    }
+
+    void update(Shard newer) {
+        record = newer;
+    }
+
+    void end() {
+        over = true;
+    }
+
+    @Override
+    public String namespace() {
+        return record.getNamespace();
+    }
+
+    @Override
+    public String id() {
+        return record.getShardId();
+    }
+
+    @Override
+    public long epoch() {
+        return epoch;
+    }
+
+    @Override
+    public Shard record() {
+        return record;
+    }
+
+    @Override
+    public boolean isOwned() {
+        return !over && authority.isGood();
+    }
+
+    @Override
+    public MutationOptions guarded(MutationOptions options) {
+        if (!isOwned()) {
+            throw RegistryException.of(
+                    ErrorCode.LEASE_EXPIRED, this + " is not owned any more", "Stop working on the shard.");
+        }
+        return options.toBuilder()
+                .setFencingShard(namespace() + "/" + id())
+                .setFencingToken(epoch)
+                .build();
+    }
+
+    @Override
+    public String toString() {
+        return "shard " + namespace() + "/" + id() + " under epoch " + epoch;
+    }
+}

@@ -1,0 +1,352 @@
+package io.meshkit.client.internal.shards;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ShardOwner;
+import io.meshkit.client.internal.shards.ShardSlot.Phase;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardClaimOutcome;
+import io.meshkit.v1.ShardStatus;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Where a worker is with each of its shards. {@link #settle} compares what the registry wants with what is, and does the next
+ * thing; whatever happens, a slot is settled again. Only steps use it.
+ *
+ * <pre>
+ *   FREE ─ claim ─► CLAIMING ─ held ─► STARTING ─► SERVING ─ another shall own it ─► STOPPING ─► DRAINING ─┐
+ *    ▲                                                └───── authority over ───────► LOSING ◄──────┘      │
+ *    └───────────── released ◄─ RELEASING ◄─ STOPPED ◄──────────────────────────────────┴─────────────────┘
+ * </pre>
+ */
+public final class ShardSlots {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
+    private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final OwnerContext context;
+    private final Steps steps;
+    private final HandlerCalls handler;
+    private final ShardClaims claims;
+    private final ConcurrentMap<String, HeldShard> held;
+    private final BiConsumer<Long, @Nullable RegistryException> refused;
+    private final Runnable idle;
+    private final Map<String, ShardSlot> slots = new HashMap<>();
+    private long lease;
+    private @Nullable Authority authority;
+    private boolean claiming = true;
+    private boolean keeping = true;
+    private int busy;
+    private long changedNanos;
+
+    /**
+     * @param held         shows others what is owned
+     * @param refused      is told the lease with which a call was refused, and why
+     * @param idle         is run, as a step, when no handler works on any shard any more
+     */
+    public ShardSlots(
+            OwnerContext context,
+            Steps steps,
+            HandlerCalls handler,
+            ShardClaims claims,
+            ConcurrentMap<String, HeldShard> held,
+            BiConsumer<Long, @Nullable RegistryException> refused,
+            Runnable idle) {
+        this.context = context;
+        this.steps = steps;
+        this.handler = handler;
+        this.claims = claims;
+        this.held = held;
+        this.refused = refused;
+        this.idle = idle;
+    }
+
+    /** The worker may act, with this lease. */
+    public void resume(long leaseId, Authority given) {
+        if (lease != leaseId) {
+            lease = leaseId;
+            claims.lease(leaseId);
+        }
+        authority = given;
+        settleAll();
+    }
+
+    /** The worker may not act until it is resumed; the lease may be alive still. */
+    public void suspend() {
+        authority = null;
+        settleAll();
+    }
+
+    /** The registry has taken everything back. */
+    public void leaseEnded() {
+        authority = null;
+        lease = 0;
+        claims.lease(0);
+        for (ShardSlot slot : slots.values()) {
+            if (slot.phase == Phase.CLAIMING || slot.phase == Phase.RELEASING) {
+                enter(slot, Phase.FREE);
+            }
+        }
+        settleAll();
+    }
+
+    /** Takes no further shard. */
+    public void stopClaiming() {
+        claiming = false;
+    }
+
+    /** Lets go of all. */
+    public void letGoOfAll() {
+        claiming = false;
+        keeping = false;
+        settleAll();
+    }
+
+    /** A shard that this worker shall own, as it is now. */
+    void seen(Shard record) {
+        changedNanos = context.nanoTime();
+        ShardSlot slot = slots.computeIfAbsent(record.getShardId(), id -> new ShardSlot(id, changedNanos));
+        slot.wanted = record.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE ? record : null;
+        if (slot.shard != null) {
+            slot.shard.update(record);
+        }
+        slot.waitsUntilNanos = changedNanos;
+        if (record.hasHolder() && !record.getHolder().getNodeId().equals(record.getOwnerNodeId())) {
+            await(slot);
+        }
+        settle(slot);
+    }
+
+    /** Another holds it. When that ends, the record changes; should that be missed, the claim asks. */
+    private void await(ShardSlot slot) {
+        slot.waitsUntilNanos = context.nanoTime() + AWAIT_NANOS;
+        steps.later(() -> settle(slot), AWAIT_NANOS);
+    }
+
+    /** This worker shall not own the shard any more. */
+    void gone(String shardId) {
+        changedNanos = context.nanoTime();
+        ShardSlot slot = slots.get(shardId);
+        if (slot != null) {
+            slot.wanted = null;
+            settle(slot);
+        }
+    }
+
+    /** These are all that this worker shall own. */
+    void retain(Set<String> shardIds) {
+        List.copyOf(slots.keySet()).stream()
+                .filter(id -> !shardIds.contains(id))
+                .forEach(this::gone);
+    }
+
+    /** Shards on which handlers are at work. */
+    public int busy() {
+        return busy;
+    }
+
+    /** Since a shard came, went, or got on; none, while a handler is letting go. */
+    public long quietNanos() {
+        boolean handingOver =
+                slots.values().stream().anyMatch(slot -> slot.phase == Phase.STOPPING || slot.phase == Phase.DRAINING);
+        return handingOver ? 0 : context.nanoTime() - changedNanos;
+    }
+
+    /** Names the handlers that take long. */
+    public void look() {
+        long now = context.nanoTime();
+        slots.values().forEach(slot -> slot.tellIfSlow(now));
+    }
+
+    private void settleAll() {
+        List.copyOf(slots.values()).forEach(this::settle);
+    }
+
+    private void settle(ShardSlot slot) {
+        HeldShard shard = slot.shard;
+        boolean lost = shard != null && !shard.isOwned();
+        switch (slot.phase) {
+            case FREE -> claim(slot);
+            case SERVING -> {
+                if (lost) {
+                    lose(slot);
+                } else if (slot.wanted == null || !keeping) {
+                    stop(slot);
+                }
+            }
+            case DRAINING -> {
+                if (lost) {
+                    lose(slot);
+                }
+            }
+            case STOPPED -> release(slot);
+            // Whatever is under way settles the slot when it ends.
+            case CLAIMING, STARTING, STOPPING, LOSING, RELEASING -> {}
+        }
+    }
+
+    private void enter(ShardSlot slot, Phase phase) {
+        int before = busy;
+        busy += (phase.busy() ? 1 : 0) - (slot.phase.busy() ? 1 : 0);
+        if (before > 0 && busy == 0) {
+            steps.execute(idle);
+        }
+        slot.enter(phase, context.nanoTime());
+        changedNanos = slot.sinceNanos;
+    }
+
+    private void claim(ShardSlot slot) {
+        Shard wanted = slot.wanted;
+        if (wanted == null) {
+            slots.remove(slot.id, slot);
+            return;
+        }
+        if (lease == 0 || authority == null || !claiming || slot.isOutdated(wanted) || slot.rests(context.nanoTime())) {
+            return;
+        }
+        enter(slot, Phase.CLAIMING);
+        int turn = slot.turn;
+        long revision = wanted.getMeta().getModRevision();
+        claims.claim(slot.id, wanted.getOwnerEpoch(), (outcome, refusal) -> {
+            if (slot.turn == turn) {
+                claimed(slot, revision, outcome, refusal);
+            }
+        });
+    }
+
+    private void claimed(
+            ShardSlot slot, long revision, @Nullable ShardClaimOutcome outcome, @Nullable RegistryException refusal) {
+        if (outcome == null) {
+            enter(slot, Phase.FREE);
+            refused(slot, refusal);
+        } else if (outcome.getKind() == ShardClaimOutcome.Kind.HELD) {
+            slot.hold(lease, outcome.getEpoch());
+            start(slot);
+        } else {
+            enter(slot, Phase.FREE);
+            if (outcome.getKind() == ShardClaimOutcome.Kind.WAITING) {
+                await(slot);
+            } else {
+                // A newer record will say what has changed.
+                slot.refusedRevision = revision;
+            }
+        }
+        settle(slot);
+    }
+
+    /** Another time, perhaps with another lease. */
+    private void refused(ShardSlot slot, @Nullable RegistryException refusal) {
+        steps.later(() -> settle(slot), slot.failed(context.nanoTime()));
+        refused.accept(lease, refusal);
+    }
+
+    private void start(ShardSlot slot) {
+        Authority given = authority;
+        Shard record = slot.wanted;
+        if (given == null || !given.isGood() || record == null || !claiming) {
+            enter(slot, Phase.STOPPED);
+            return;
+        }
+        HeldShard shard = new HeldShard(record, slot.epoch, given);
+        slot.shard = shard;
+        held.put(slot.id, shard);
+        context.observer().shardHeld(shard.namespace());
+        enter(slot, Phase.STARTING);
+        handler.acquired(shard, thrown -> {
+            if (thrown == null) {
+                slot.failures = 0;
+                enter(slot, Phase.SERVING);
+            } else {
+                long pauseNanos = slot.failed(context.nanoTime());
+                steps.later(() -> settle(slot), pauseNanos);
+                LOG.warn("{}: its handler has not begun; it is given back, and taken again later", shard, thrown);
+                stopped(slot, shard, false);
+            }
+            settle(slot);
+        });
+    }
+
+    private void stop(ShardSlot slot) {
+        HeldShard shard = slot.shard();
+        enter(slot, Phase.STOPPING);
+        handler.released(
+                shard,
+                () -> {
+                    enter(slot, Phase.DRAINING);
+                    settle(slot);
+                },
+                thrown -> {
+                    if (slot.shard != shard || slot.phase == Phase.LOSING) {
+                        return;
+                    }
+                    if (thrown == null) {
+                        stopped(slot, shard, false);
+                    } else {
+                        LOG.warn("{}: its handler has failed to let it go, and is called again", shard, thrown);
+                        enter(slot, Phase.DRAINING);
+                        int turn = slot.turn;
+                        steps.later(
+                                () -> {
+                                    if (slot.turn == turn) {
+                                        stop(slot);
+                                    }
+                                },
+                                slot.failed(context.nanoTime()));
+                    }
+                    settle(slot);
+                });
+    }
+
+    private void lose(ShardSlot slot) {
+        HeldShard shard = slot.shard();
+        shard.end();
+        enter(slot, Phase.LOSING);
+        handler.lost(shard, thrown -> {
+            if (thrown != null) {
+                LOG.warn("{}: its handler has thrown when the shard was lost", shard, thrown);
+            }
+            stopped(slot, shard, true);
+            settle(slot);
+        });
+    }
+
+    /** Nothing works on the shard any more. */
+    private void stopped(ShardSlot slot, HeldShard shard, boolean lost) {
+        shard.end();
+        held.remove(slot.id, shard);
+        slot.shard = null;
+        context.observer().shardEnded(shard.namespace(), lost);
+        enter(slot, Phase.STOPPED);
+    }
+
+    private void release(ShardSlot slot) {
+        if (lease == 0 || slot.lease != lease) {
+            // It ended with its lease.
+            enter(slot, Phase.FREE);
+            settle(slot);
+            return;
+        }
+        enter(slot, Phase.RELEASING);
+        int turn = slot.turn;
+        claims.release(slot.id, slot.epoch, (outcome, refusal) -> {
+            if (slot.turn != turn) {
+                return;
+            }
+            if (outcome == null) {
+                enter(slot, Phase.STOPPED);
+                refused(slot, refusal);
+            } else {
+                slot.releasedEpoch = slot.epoch;
+                enter(slot, Phase.FREE);
+                settle(slot);
+            }
+        });
+    }
+}

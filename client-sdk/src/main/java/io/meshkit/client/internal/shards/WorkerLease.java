@@ -1,0 +1,285 @@
+package io.meshkit.client.internal.shards;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
+import io.meshkit.client.LeaseHandle;
+import io.meshkit.client.ShardOwner;
+import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.LeaseState;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.OwnershipServiceGrpc;
+import io.meshkit.v1.RegisterWorkerRequest;
+import io.meshkit.v1.RemoveWorkerRequest;
+import io.meshkit.v1.RetireWorkerRequest;
+import io.meshkit.v1.Worker;
+import io.meshkit.v1.WorkerMutationResponse;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a process a worker, and keeps it one. When its authority is over, although the registry may only have been away, the
+ * worker stops first; then this asks whether the lease is alive, and goes on with it, or registers anew. Only steps use it.
+ */
+public final class WorkerLease {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
+    private static final long TOLD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private static final int FIRST_ASKED = 9;
+
+    private final OwnerContext context;
+    private final Steps steps;
+    private final SureCalls calls;
+    private final Worker worker;
+    private final Duration ttl;
+    private final Consumer<Runnable> oncePeerIsRegistered;
+    private final Events events;
+    private long id;
+    private @Nullable LeaseHandle handle;
+    private @Nullable Authority authority;
+    private boolean closed;
+    private int failures;
+    private long toldNanos;
+
+    /** What becomes of the lease, as steps. */
+    public interface Events {
+        /** The worker may act. */
+        void resumed(long lease, Authority authority);
+
+        /** It may not, for now. */
+        void suspended(String reason);
+
+        /** It has nothing any more. Whoever is told says when to {@link #register}. */
+        void ended();
+
+        /** The registry will never take it. */
+        void refused(RegistryException why);
+    }
+
+    public WorkerLease(
+            OwnerContext context,
+            Steps steps,
+            SureCalls calls,
+            Worker worker,
+            Duration ttl,
+            Consumer<Runnable> oncePeerIsRegistered,
+            Events events) {
+        this.context = context;
+        this.steps = steps;
+        this.calls = calls;
+        this.worker = worker;
+        this.ttl = ttl;
+        this.oncePeerIsRegistered = oncePeerIsRegistered;
+        this.events = events;
+        this.toldNanos = context.nanoTime() - TOLD_EVERY_NANOS;
+    }
+
+    /** Makes the worker, as soon as that can be. */
+    public void register() {
+        oncePeerIsRegistered.accept(() -> steps.execute(this::registerNow));
+    }
+
+    private void registerNow() {
+        if (closed || id != 0) {
+            return;
+        }
+        long sentNanos = context.nanoTime();
+        RegisterWorkerRequest request = RegisterWorkerRequest.newBuilder()
+                .setOptions(options())
+                .setWorker(worker)
+                .setLeaseTtl(Durations.fromMillis(ttl.toMillis()))
+                .build();
+        calls.ask(OwnershipServiceGrpc.getRegisterWorkerMethod(), request, () -> !closed, (answer, refusal) -> {
+            if (answer != null) {
+                failures = 0;
+                take(answer.getWorker().getLease().getId(), sentNanos);
+            } else if (refusal != null) {
+                notRegistered(refusal);
+            }
+        });
+    }
+
+    private static MutationOptions options() {
+        return MutationOptions.newBuilder().setRequestId(RequestIds.next()).build();
+    }
+
+    private void notRegistered(RegistryException refusal) {
+        if (refusal.code() == ErrorCode.INVALID_REQUEST) {
+            events.refused(refusal);
+            return;
+        }
+        long now = context.nanoTime();
+        if (now - toldNanos >= TOLD_EVERY_NANOS) {
+            toldNanos = now;
+            if (refusal.code() == ErrorCode.ALREADY_EXISTS) {
+                LOG.warn(
+                        "{}: another process has this node id, or an earlier one was not closed. This one gets its shards when"
+                                + " the lease of that one has ended: {}",
+                        this,
+                        refusal.getMessage());
+            } else {
+                LOG.warn("{} cannot be registered now", this, refusal);
+            }
+        }
+        steps.later(this::register, context.backoffNanos(Math.min(failures++, 62)));
+    }
+
+    private void take(long lease, long sentNanos) {
+        if (closed) {
+            // Nobody asks for it any more.
+            var unused = removal(lease, ttl);
+            return;
+        }
+        id = lease;
+        LeaseHandle taken = context.keep(
+                lease,
+                ttl,
+                sentNanos,
+                reason -> steps.execute(() -> {
+                    if (handle != null && handle.id() == lease) {
+                        suspend(reason);
+                    }
+                }));
+        handle = taken;
+        authority = new Authority(nanos -> context.isGoodFor(taken, nanos), ttl);
+        events.resumed(lease, authority);
+    }
+
+    /** To be called often: a third of the TTL before the lease can end, the worker must stop. */
+    public void look() {
+        if (authority != null && !authority.isGood()) {
+            suspend("lease " + id + " was not extended in time");
+        }
+    }
+
+    private void suspend(String reason) {
+        if (authority == null) {
+            return;
+        }
+        stopKeeping();
+        events.suspended(reason);
+        ask(0);
+    }
+
+    private void stopKeeping() {
+        if (authority != null) {
+            authority.end();
+            authority = null;
+        }
+        if (handle != null) {
+            handle.close();
+            handle = null;
+        }
+    }
+
+    /** Whether the lease is alive still. */
+    private void ask(int round) {
+        long lease = id;
+        if (closed || lease == 0 || authority != null) {
+            return;
+        }
+        long sentNanos = context.nanoTime();
+        KeepAliveRequest request = KeepAliveRequest.newBuilder().addIds(lease).build();
+        // Only a third of the TTL is left: the first questions must not wait long for their answers.
+        Duration within = ttl.multipliedBy(Math.min(round + 1, FIRST_ASKED)).dividedBy(FIRST_ASKED);
+        var unused = context.call(LeaseServiceGrpc.getKeepAliveMethod(), request, within)
+                .whenComplete((answer, failure) -> steps.execute(() -> {
+                    if (id != lease || authority != null) {
+                        return;
+                    }
+                    if (failure != null) {
+                        steps.later(() -> ask(round + 1), context.backoffNanos(Math.min(round, 62)));
+                    } else if (answer.getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {
+                        end();
+                    } else {
+                        take(lease, sentNanos);
+                    }
+                }));
+    }
+
+    /** The registry has refused something that the worker asked for with the lease. */
+    public void refused(long lease, @Nullable RegistryException why) {
+        if (lease == 0 || lease != id || why == null) {
+            return;
+        }
+        // Another process is the worker now, or none.
+        if (why.code() == ErrorCode.LEASE_EXPIRED || why.code() == ErrorCode.NOT_FOUND) {
+            end();
+        } else if (context.nanoTime() - toldNanos >= TOLD_EVERY_NANOS) {
+            toldNanos = context.nanoTime();
+            LOG.warn("{}: the registry refuses claims or releases", this, why);
+        }
+    }
+
+    private void end() {
+        boolean acting = authority != null;
+        stopKeeping();
+        id = 0;
+        if (acting) {
+            events.suspended("the registry has ended its lease");
+        }
+        events.ended();
+    }
+
+    /** @param then whether the registry gives the worker's shards to others from now on */
+    public void retire(Duration within, Consumer<Boolean> then) {
+        RetireWorkerRequest request = RetireWorkerRequest.newBuilder()
+                .setNamespace(worker.getNamespace())
+                .setNodeId(worker.getNodeId())
+                .setLeaseId(id)
+                .build();
+        var unused = context.call(OwnershipServiceGrpc.getRetireWorkerMethod(), request, within)
+                .whenComplete((answer, failure) -> steps.execute(() -> then.accept(failure == null)));
+    }
+
+    /** Ends the lease, as the process works on nothing any more. Where the registry does not answer, it ends by itself. */
+    public void remove(Duration within, Runnable then) {
+        long lease = id;
+        close();
+        if (lease == 0) {
+            then.run();
+            return;
+        }
+        var unused = removal(lease, within)
+                .whenComplete((answer, failure) -> steps.execute(() -> {
+                    if (failure != null) {
+                        LOG.debug("{} was not removed: its lease will end", this, failure);
+                    }
+                    then.run();
+                }));
+    }
+
+    private CompletableFuture<WorkerMutationResponse> removal(long lease, Duration within) {
+        return context.call(
+                OwnershipServiceGrpc.getRemoveWorkerMethod(),
+                RemoveWorkerRequest.newBuilder()
+                        .setNamespace(worker.getNamespace())
+                        .setNodeId(worker.getNodeId())
+                        .setLeaseId(lease)
+                        .build(),
+                within);
+    }
+
+    /** Keeps nothing alive any more. */
+    public void close() {
+        closed = true;
+        stopKeeping();
+        id = 0;
+    }
+
+    public boolean isHeld() {
+        return id != 0;
+    }
+
+    @Override
+    public String toString() {
+        return "worker " + worker.getNamespace() + "/" + worker.getNodeId();
+    }
+}

@@ -1,0 +1,108 @@
+package io.meshkit.client.internal.threads;
+
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.meshkit.client.CallObserver;
+import io.meshkit.client.CallReport;
+import io.meshkit.client.ClientObserver;
+import io.meshkit.client.DowngradeEvent;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.TransportKind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/** All observers of one client, as one that never throws. */
+public final class Observers implements ClientObserver {
+    private final List<ClientObserver> all;
+
+    public Observers(List<ClientObserver> all) {
+        this.all = List.copyOf(all);
+    }
+
+    private static <T> void each(List<T> observers, Consumer<T> event) {
+        for (T observer : observers) {
+            Callbacks.tell("an observer", () -> event.accept(observer));
+        }
+    }
+
+    @Override
+    public CallObserver callStarted(MethodDescriptor<?, ?> method, boolean own) {
+        if (all.isEmpty()) {
+            return CallObserver.NONE;
+        }
+        List<CallObserver> calls = new ArrayList<>(all.size());
+        each(all, observer -> calls.add(observer.callStarted(method, own)));
+        return new OneCall(calls);
+    }
+
+    @Override
+    public void watchStarted(String method) {
+        each(all, observer -> observer.watchStarted(method));
+    }
+
+    @Override
+    public void watchConnected(String method, boolean again) {
+        each(all, observer -> observer.watchConnected(method, again));
+    }
+
+    @Override
+    public void watchEnded(String method) {
+        each(all, observer -> observer.watchEnded(method));
+    }
+
+    @Override
+    public void leaseHeld(long id) {
+        each(all, observer -> observer.leaseHeld(id));
+    }
+
+    @Override
+    public void leaseEnded(long id, boolean lost) {
+        each(all, observer -> observer.leaseEnded(id, lost));
+    }
+
+    @Override
+    public void shardHeld(String namespace) {
+        each(all, observer -> observer.shardHeld(namespace));
+    }
+
+    @Override
+    public void shardEnded(String namespace, boolean lost) {
+        each(all, observer -> observer.shardEnded(namespace, lost));
+    }
+
+    @Override
+    public void downgraded(DowngradeEvent event) {
+        each(all, observer -> observer.downgraded(event));
+    }
+
+    /** Its end is told once, although an answer and a cancellation may meet. */
+    private static final class OneCall implements CallObserver {
+        private final List<CallObserver> all;
+        private final AtomicBoolean over = new AtomicBoolean();
+
+        OneCall(List<CallObserver> all) {
+            this.all = all;
+        }
+
+        @Override
+        public void attempt(Endpoint node, TransportKind transport, Metadata headers) {
+            each(all, call -> call.attempt(node, transport, headers));
+        }
+
+        @Override
+        public void ended(CallReport report) {
+            if (over.compareAndSet(false, true)) {
+                each(all, call -> call.ended(report));
+            }
+        }
+
+        @Override
+        public void cancelled() {
+            if (over.compareAndSet(false, true)) {
+                each(all, CallObserver::cancelled);
+            }
+        }
+    }
+}

@@ -1,0 +1,7 @@
+package io.meshkit.client.internal.threads;
+
+/** Runs a task after a pause; false if the client is closed. */
+@FunctionalInterface
+public interface Scheduler {
+    boolean later(Runnable task, long delayNanos);
+}

@@ -1,0 +1,108 @@
+package io.meshkit.client.internal.watches;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Watch;
+import io.meshkit.client.WatchListener;
+import io.meshkit.v1.WatchResponse;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/** A watch for whoever works with reactive streams. Each subscriber has a watch of its own, which waits for its demand. */
+public final class WatchPublisher implements Flow.Publisher<WatchResponse> {
+    private final Start start;
+
+    /** Starts a watch. */
+    @FunctionalInterface
+    public interface Start {
+        Watch watch(WatchListener listener);
+    }
+
+    public WatchPublisher(Start start) {
+        this.start = start;
+    }
+
+    @Override
+    public void subscribe(Flow.Subscriber<? super WatchResponse> subscriber) {
+        Demand demand = new Demand(subscriber);
+        subscriber.onSubscribe(demand);
+        demand.begin(start);
+    }
+
+    /** Between one watch and one subscriber. Thread-safe. */
+    private static final class Demand implements Flow.Subscription, WatchListener {
+        private final Flow.Subscriber<? super WatchResponse> subscriber;
+        private final Semaphore wanted = new Semaphore(0);
+        private volatile boolean over;
+        private @Nullable Watch watch;
+
+        Demand(Flow.Subscriber<? super WatchResponse> subscriber) {
+            this.subscriber = subscriber;
+        }
+
+        private void begin(Start start) {
+            Watch begun = start.watch(this);
+            synchronized (this) {
+                watch = begun;
+            }
+            if (over) {
+                begun.close();
+            }
+        }
+
+        @Override
+        public void request(long count) {
+            if (count <= 0) {
+                end();
+                subscriber.onError(new IllegalArgumentException("a subscriber asked for " + count + " messages"));
+                return;
+            }
+            // More than anybody waits for is as good as no limit.
+            long room = Integer.MAX_VALUE - (long) wanted.availablePermits();
+            wanted.release((int) Math.min(count, room));
+        }
+
+        @Override
+        public void cancel() {
+            end();
+        }
+
+        private void end() {
+            Watch open;
+            synchronized (this) {
+                over = true;
+                open = watch;
+            }
+            if (open != null) {
+                open.close();
+            }
+        }
+
+        @Override
+        public void onMessage(WatchResponse message) {
+            try {
+                wanted.acquire();
+            } catch (InterruptedException e) {
+                // Only the end of the watch interrupts its thread.
+                Thread.currentThread().interrupt();
+                return;
+            }
+            if (!over) {
+                subscriber.onNext(message);
+            }
+        }
+
+        @Override
+        public void onClosed(@Nullable RegistryException failure) {
+            if (over) {
+                return;
+            }
+            over = true;
+            if (failure == null) {
+                subscriber.onComplete();
+            } else {
+                subscriber.onError(failure);
+            }
+        }
+    }
+}
