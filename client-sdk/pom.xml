@@ -17,6 +17,8 @@
   <properties>
     <!-- Users embed this module, so its main code stays at Java 17. -->
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- For javadoc: these are no API. -->
+    <excludePackageNames>io.meshkit.client.internal.*</excludePackageNames>
   </properties>
 
   <dependencies>

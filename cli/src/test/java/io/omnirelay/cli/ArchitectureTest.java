@@ -255,6 +255,17 @@ class ArchitectureTest {
     }
 
     @Test
+    void internalsOfTheClient_areUsedByTheClientOnly() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.meshkit.client", "io.meshkit.client.internal..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.meshkit.client.internal..")
+                .check(CLASSES);
+    }
+
+    @Test
     void server_isImportedByNobody() {
         noClasses()
                 .that(OURS.and(DescribedPredicate.not(resideInAPackage("io.meshkit.server.."))))

@@ -44,7 +44,8 @@ final class JavaSurface {
 
     private static boolean isOpen(Class<?> type) {
         Class<?> outer = type.getEnclosingClass();
-        return !type.isSynthetic()
+        return !type.getPackageName().startsWith("io.meshkit.client.internal.")
+                && !type.isSynthetic()
                 && !type.isAnonymousClass()
                 && !type.isLocalClass()
                 && (Modifier.isPublic(type.getModifiers())
