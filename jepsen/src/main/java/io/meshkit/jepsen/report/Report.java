@@ -29,7 +29,7 @@ public final class Report {
         }
         Files.writeString(directory.resolve(TEST), TestJson.of(result));
         Files.writeString(directory.resolve(JUNIT), JunitXml.of(result));
-        Files.writeString(directory.resolve(HTML), HtmlReport.of(result));
+        Files.writeString(directory.resolve(HTML), RunPage.of(result));
         StringBuilder text = new StringBuilder();
         for (Judgement judgement : result.judgements()) {
             text.append(judgement.toText());

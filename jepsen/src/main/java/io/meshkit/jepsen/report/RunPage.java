@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 
 /** {@code report.html}: the page, with the run's data inside it. */
-final class HtmlReport {
+final class RunPage {
     /** More would make browsers slow; the operations of counterexamples are always shown. */
     static final int OPERATIONS_MAX = 20_000;
 
@@ -24,7 +24,7 @@ final class HtmlReport {
     /** It escapes what could end the script element. */
     private static final Gson GSON = new GsonBuilder().serializeNulls().create();
 
-    private HtmlReport() {}
+    private RunPage() {}
 
     static String of(RunResult result) throws IOException {
         return page().replace(DATA, GSON.toJson(data(result)));
@@ -74,7 +74,7 @@ final class HtmlReport {
     }
 
     private static String page() throws IOException {
-        try (InputStream page = HtmlReport.class.getResourceAsStream("report.html")) {
+        try (InputStream page = RunPage.class.getResourceAsStream("report.html")) {
             if (page == null) {
                 throw new IOException("report.html is not on the class path");
             }
