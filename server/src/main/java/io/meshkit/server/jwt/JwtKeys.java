@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * The issuer's keys. They are fetched again at intervals, and sooner when a token names an unknown key, but then at
  * most every {@link #ASK_PAUSE_MS}, whoever sends such tokens.
  *
+ * <p>Nimbus parses the keys and verifies with them. Its caching key source is not used: that has its intervals fixed
+ * when it is built, and these are settings that change while the node runs.
+ *
  * <p>While fetching fails, the last keys stay valid for a bounded time. Thread: any number; fetches on its own thread.
  */
 public final class JwtKeys implements AutoCloseable {
