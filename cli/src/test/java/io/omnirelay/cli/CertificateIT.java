@@ -1,5 +1,12 @@
 package io.omnirelay.cli;
 
+import static io.omnirelay.cli.CredentialProbes.NODES;
+import static io.omnirelay.cli.CredentialProbes.PATIENCE;
+import static io.omnirelay.cli.CredentialProbes.end;
+import static io.omnirelay.cli.CredentialProbes.good;
+import static io.omnirelay.cli.CredentialProbes.read;
+import static io.omnirelay.cli.CredentialProbes.refused;
+import static io.omnirelay.cli.CredentialProbes.watch;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -14,17 +21,10 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.JoinedIdentity;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
-import io.meshkit.client.WatchSettings;
-import io.meshkit.client.WatchSignal;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.JoinResponse;
-import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.Peer;
-import io.meshkit.v1.PeerServiceGrpc;
-import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.RenewCertificateRequest;
-import io.meshkit.v1.WatchRequest;
 import io.omnirelay.pki.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,14 +62,10 @@ class CertificateIT {
     /** They bind everybody's certificates. */
     private static final int POLICIES = BEFORE_POLICIES + 1;
 
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
-
     @TempDir
     static Path directory;
 
     private static Cli cli;
-    private static int peers;
     private static FutureTask<Void> shortLived;
 
     @BeforeAll
@@ -151,61 +147,6 @@ class CertificateIT {
         MeshKitClient client(TransportMode transport) {
             return context().toBuilder().transport(transport).build();
         }
-    }
-
-    private static void read(MeshKitClient client, String node) {
-        client.call(
-                PeerServiceGrpc.getListPeersMethod(),
-                ListPeersRequest.getDefaultInstance(),
-                CallSettings.DEFAULT.withNode(node));
-    }
-
-    private static void mutate(MeshKitClient client, String node) {
-        client.call(
-                PeerServiceGrpc.getRegisterPeerMethod(),
-                RegisterPeerRequest.newBuilder()
-                        .setPeer(Peer.newBuilder().setId("p-" + ++peers))
-                        .build(),
-                CallSettings.DEFAULT.withNode(node));
-    }
-
-    private static void good(MeshKitClient client) {
-        for (String node : NODES) {
-            read(client, node);
-            mutate(client, node);
-        }
-    }
-
-    /** Reads and mutations alike, on every node. */
-    private static void refused(MeshKitClient client, String serial) {
-        for (String node : NODES) {
-            for (Runnable call : List.<Runnable>of(() -> read(client, node), () -> mutate(client, node))) {
-                RegistryException refusal = catchThrowableOfType(RegistryException.class, call::run);
-                assertThat(refusal).as(node).isNotNull();
-                assertThat(refusal.code()).as(refusal.getMessage()).isEqualTo(ErrorCode.UNAUTHENTICATED);
-                assertThat(refusal).hasMessageContaining("certificate " + serial + " was revoked");
-            }
-        }
-    }
-
-    private static BlockingWatch watch(MeshKitClient client, String node) throws InterruptedException {
-        BlockingWatch watch =
-                client.blockingWatch(WatchRequest.getDefaultInstance(), WatchSettings.DEFAULT.withNode(node));
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
-        while (!(watch.next(Duration.ofSeconds(1)) instanceof WatchSignal.Received)) {
-            assertThat(System.nanoTime()).isLessThan(deadline);
-        }
-        return watch;
-    }
-
-    /** Takes what comes until the watch ends. */
-    private static RegistryException end(BlockingWatch watch) {
-        return catchThrowableOfType(RegistryException.class, () -> {
-            long deadline = System.nanoTime() + PATIENCE.toNanos();
-            while (System.nanoTime() < deadline) {
-                watch.next(Duration.ofSeconds(1));
-            }
-        });
     }
 
     @Test
