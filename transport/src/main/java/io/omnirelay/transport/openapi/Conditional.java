@@ -11,24 +11,24 @@ final class Conditional {
     private Conditional() {}
 
     static Map<String, Object> parameter() {
-        Map<String, Object> parameter = JsonTree.object("name", "if-none-match");
+        Map<String, Object> parameter = JsonValues.object("name", "if-none-match");
         parameter.put("in", "header");
         parameter.put(
                 "description",
                 "Entity tags of what the caller has already, joined by commas. If one is current, the answer is 304.");
-        parameter.put("schema", JsonTree.object("type", "string"));
+        parameter.put("schema", JsonValues.object("type", "string"));
         return parameter;
     }
 
     static Map<String, Object> parameterReference() {
-        return JsonTree.object("$ref", "#/components/parameters/" + PARAMETER);
+        return JsonValues.object("$ref", "#/components/parameters/" + PARAMETER);
     }
 
     static Map<String, Object> response() {
-        return JsonTree.object("description", "The caller has the current state already.");
+        return JsonValues.object("description", "The caller has the current state already.");
     }
 
     static Map<String, Object> responseReference() {
-        return JsonTree.object("$ref", "#/components/responses/" + RESPONSE);
+        return JsonValues.object("$ref", "#/components/responses/" + RESPONSE);
     }
 }

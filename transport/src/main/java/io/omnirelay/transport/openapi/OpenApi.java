@@ -59,7 +59,7 @@ public final class OpenApi {
             String title, String version, List<ServiceDescriptor> services, Map<String, String> comments) {
         List<ServiceDescriptor> sorted = new ArrayList<>(services);
         sorted.sort(Comparator.comparing(ServiceDescriptor::getFullName));
-        return JsonTree.write(new OpenApi(new Comments(Map.copyOf(comments))).of(title, version, sorted));
+        return JsonValues.write(new OpenApi(new Comments(Map.copyOf(comments))).of(title, version, sorted));
     }
 
     private Map<String, Object> of(String title, String version, List<ServiceDescriptor> services) {
@@ -70,21 +70,21 @@ public final class OpenApi {
                 bindings.addAll(Binding.of(verb));
             }
             if (!bindings.isEmpty()) {
-                Map<String, Object> tag = JsonTree.object("name", service.getName());
-                JsonTree.putUnlessEmpty(tag, "description", comments.ofService(service));
+                Map<String, Object> tag = JsonValues.object("name", service.getName());
+                JsonValues.putUnlessEmpty(tag, "description", comments.ofService(service));
                 tags.add(tag);
                 bindings.forEach(this::add);
             }
         }
-        Map<String, Object> info = JsonTree.object("title", title);
+        Map<String, Object> info = JsonValues.object("title", title);
         info.put("version", version);
         info.put("description", CONVENTIONS);
 
-        Map<String, Object> document = JsonTree.object("openapi", "3.1.0");
+        Map<String, Object> document = JsonValues.object("openapi", "3.1.0");
         document.put("info", info);
-        document.put("servers", List.of(JsonTree.object("url", "/")));
+        document.put("servers", List.of(JsonValues.object("url", "/")));
         document.put(
-                "security", List.of(JsonTree.object("mutualTLS", List.of()), JsonTree.object("bearer", List.of())));
+                "security", List.of(JsonValues.object("mutualTLS", List.of()), JsonValues.object("bearer", List.of())));
         document.put("tags", tags);
         document.put("paths", orderedPaths());
         document.put("components", components());
@@ -97,7 +97,7 @@ public final class OpenApi {
         }
         List<String> names = pathNames.computeIfAbsent(binding.shape(), unused -> binding.pathNames());
         String path = binding.path(names);
-        Map<String, Object> item = paths.computeIfAbsent(path, unused -> JsonTree.object());
+        Map<String, Object> item = paths.computeIfAbsent(path, unused -> JsonValues.object());
         if (item.putIfAbsent(binding.method(), operations.of(binding, names)) != null) {
             throw new IllegalArgumentException("Bound twice: " + binding.method() + " " + path + ", again by "
                     + binding.verb().getFullName());
@@ -105,9 +105,9 @@ public final class OpenApi {
     }
 
     private Map<String, Object> orderedPaths() {
-        Map<String, Object> ordered = JsonTree.object();
+        Map<String, Object> ordered = JsonValues.object();
         paths.forEach((path, item) -> {
-            Map<String, Object> methods = JsonTree.object();
+            Map<String, Object> methods = JsonValues.object();
             for (String method : METHODS) {
                 Object operation = item.get(method);
                 if (operation != null) {
@@ -122,15 +122,15 @@ public final class OpenApi {
     private Map<String, Object> components() {
         Map<String, Object> all = new TreeMap<>(schemas.made());
         all.put(Problems.NAME, Problems.schema());
-        Map<String, Object> mutualTls = JsonTree.object("type", "mutualTLS");
+        Map<String, Object> mutualTls = JsonValues.object("type", "mutualTLS");
         mutualTls.put("description", "A client certificate that names the caller.");
-        Map<String, Object> bearer = JsonTree.object("type", "http");
+        Map<String, Object> bearer = JsonValues.object("type", "http");
         bearer.put("scheme", "bearer");
         bearer.put("description", "A token in the Authorization header.");
-        Map<String, Object> security = JsonTree.object("mutualTLS", mutualTls);
+        Map<String, Object> security = JsonValues.object("mutualTLS", mutualTls);
         security.put("bearer", bearer);
 
-        Map<String, Object> components = JsonTree.object("schemas", all);
+        Map<String, Object> components = JsonValues.object("schemas", all);
         Map<String, Object> responses = new TreeMap<>(Map.of(Problems.NAME, Problems.response()));
         Map<String, Object> parameters = new TreeMap<>(operations.requestHeaders());
         if (operations.hasConditional()) {
@@ -138,8 +138,8 @@ public final class OpenApi {
             parameters.put(Conditional.PARAMETER, Conditional.parameter());
         }
         components.put("responses", responses);
-        JsonTree.putUnlessEmpty(components, "parameters", parameters);
-        JsonTree.putUnlessEmpty(components, "headers", operations.responseHeaders());
+        JsonValues.putUnlessEmpty(components, "parameters", parameters);
+        JsonValues.putUnlessEmpty(components, "headers", operations.responseHeaders());
         components.put("securitySchemes", security);
         return components;
     }

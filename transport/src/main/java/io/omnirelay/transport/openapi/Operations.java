@@ -56,24 +56,24 @@ final class Operations {
     /** @param pathNames the names of the path's variables in the document, in order */
     Map<String, Object> of(Binding binding, List<String> pathNames) {
         MethodDescriptor verb = binding.verb();
-        Map<String, Object> operation = JsonTree.object();
+        Map<String, Object> operation = JsonValues.object();
         operation.put("operationId", binding.operationId());
         operation.put("tags", List.of(verb.getService().getName()));
         operation.put("summary", comments.summary(verb));
-        JsonTree.putUnlessEmpty(operation, "description", comments.ofMethod(verb));
+        JsonValues.putUnlessEmpty(operation, "description", comments.ofMethod(verb));
         if (verb.getOptions().getDeprecated()) {
             operation.put("deprecated", true);
         }
-        JsonTree.putUnlessEmpty(operation, "parameters", parameters(binding, pathNames));
+        JsonValues.putUnlessEmpty(operation, "parameters", parameters(binding, pathNames));
         if (!binding.http().body().isEmpty()) {
             operation.put("requestBody", requestBody(binding, pathNames));
         }
-        Map<String, Object> responses = JsonTree.object("200", response(verb));
+        Map<String, Object> responses = JsonValues.object("200", response(verb));
         if (isConditional(binding)) {
             hasConditional = true;
             responses.put(Conditional.STATUS, Conditional.responseReference());
         }
-        responses.put("default", JsonTree.object("$ref", "#/components/responses/" + Problems.NAME));
+        responses.put("default", JsonValues.object("$ref", "#/components/responses/" + Problems.NAME));
         operation.put("responses", responses);
         VerbRule rule = verb.getOptions().getExtension(Annotations.rule);
         if (rule.getScope() != Scope.SCOPE_UNSPECIFIED) {
@@ -139,19 +139,19 @@ final class Operations {
             parameter.put("schema", schemas.value(field));
             return parameter;
         });
-        return JsonTree.object("$ref", "#/components/parameters/" + field.getFullName());
+        return JsonValues.object("$ref", "#/components/parameters/" + field.getFullName());
     }
 
     private Map<String, Object> parameter(String in, String name, FieldDescriptor field, String more) {
-        Map<String, Object> parameter = JsonTree.object("name", name);
+        Map<String, Object> parameter = JsonValues.object("name", name);
         parameter.put("in", in);
-        JsonTree.putUnlessEmpty(parameter, "description", comments.ofField(field, more));
+        JsonValues.putUnlessEmpty(parameter, "description", comments.ofField(field, more));
         return parameter;
     }
 
     private Map<String, Object> requestBody(Binding binding, List<String> pathNames) {
         Descriptor request = binding.verb().getInputType();
-        Map<String, Object> body = JsonTree.object();
+        Map<String, Object> body = JsonValues.object();
         FieldPath bodyField = binding.http().bodyField();
         if (bodyField == null) {
             if (!pathNames.isEmpty()) {
@@ -161,10 +161,10 @@ final class Operations {
             return body;
         }
         FieldDescriptor field = bodyField.last();
-        JsonTree.putUnlessEmpty(body, "description", comments.of(field));
+        JsonValues.putUnlessEmpty(body, "description", comments.of(field));
         Map<String, Object> content = content(field.getMessageType(), schemas.value(field));
         if (binding.method().equals("patch")) {
-            content.put(MERGE_PATCH, JsonTree.object("schema", schemas.value(field)));
+            content.put(MERGE_PATCH, JsonValues.object("schema", schemas.value(field)));
         }
         body.put("content", content);
         body.put("required", true);
@@ -176,19 +176,19 @@ final class Operations {
         Map<String, Object> schema = schemas.of(type);
         String comment = comments.of(type);
         Map<String, Object> response =
-                JsonTree.object("description", comment.isEmpty() ? "The verb succeeded." : comment);
+                JsonValues.object("description", comment.isEmpty() ? "The verb succeeded." : comment);
         if (verb.isServerStreaming()) {
-            Map<String, Object> events = JsonTree.object("type", "string");
+            Map<String, Object> events = JsonValues.object("type", "string");
             events.put(
                     "description",
                     "Server-sent events; the data of each is one JSON document. A failure after the first is an event named"
                             + " `error` whose data is a problem.");
             events.put("contentMediaType", JSON);
             events.put("contentSchema", schema);
-            response.put("content", JsonTree.object(EVENTS, JsonTree.object("schema", events)));
+            response.put("content", JsonValues.object(EVENTS, JsonValues.object("schema", events)));
             return response;
         }
-        JsonTree.putUnlessEmpty(response, "headers", headers(type));
+        JsonValues.putUnlessEmpty(response, "headers", headers(type));
         response.put("content", content(type, schema));
         return response;
     }
@@ -198,12 +198,13 @@ final class Operations {
         for (FieldPath path : MappedFields.ofHeaders(response)) {
             FieldDescriptor field = path.last();
             responseHeaders.computeIfAbsent(field.getFullName(), unused -> {
-                Map<String, Object> header = JsonTree.object();
-                JsonTree.putUnlessEmpty(header, "description", comments.of(field));
+                Map<String, Object> header = JsonValues.object();
+                JsonValues.putUnlessEmpty(header, "description", comments.of(field));
                 header.put("schema", schemas.value(field));
                 return header;
             });
-            headers.putIfAbsent(path.header(), JsonTree.object("$ref", "#/components/headers/" + field.getFullName()));
+            headers.putIfAbsent(
+                    path.header(), JsonValues.object("$ref", "#/components/headers/" + field.getFullName()));
         }
         return headers;
     }
@@ -218,8 +219,8 @@ final class Operations {
 
     /** JSON by its schema; protobuf, which JSON Schema cannot describe, by the name of its message. */
     private static Map<String, Object> content(Descriptor type, Map<String, Object> schema) {
-        Map<String, Object> content = JsonTree.object(JSON, JsonTree.object("schema", schema));
-        content.put(PROTOBUF, JsonTree.object("x-protobuf-message", type.getFullName()));
+        Map<String, Object> content = JsonValues.object(JSON, JsonValues.object("schema", schema));
+        content.put(PROTOBUF, JsonValues.object("x-protobuf-message", type.getFullName()));
         return content;
     }
 

@@ -14,18 +14,18 @@ final class Problems {
 
     /** The response that every operation refers to. */
     static Map<String, Object> response() {
-        Map<String, Object> retryAfter =
-                JsonTree.object("description", "Whole seconds after which trying again can help; absent if it cannot.");
+        Map<String, Object> retryAfter = JsonValues.object(
+                "description", "Whole seconds after which trying again can help; absent if it cannot.");
         retryAfter.put("schema", integer("int64"));
-        Map<String, Object> response = JsonTree.object("description", "The request was refused or failed.");
-        response.put("headers", JsonTree.object("Retry-After", retryAfter));
-        Map<String, Object> reference = JsonTree.object("$ref", "#/components/schemas/" + NAME);
-        response.put("content", JsonTree.object("application/problem+json", JsonTree.object("schema", reference)));
+        Map<String, Object> response = JsonValues.object("description", "The request was refused or failed.");
+        response.put("headers", JsonValues.object("Retry-After", retryAfter));
+        Map<String, Object> reference = JsonValues.object("$ref", "#/components/schemas/" + NAME);
+        response.put("content", JsonValues.object("application/problem+json", JsonValues.object("schema", reference)));
         return response;
     }
 
     static Map<String, Object> schema() {
-        Map<String, Object> properties = JsonTree.object();
+        Map<String, Object> properties = JsonValues.object();
         Map<String, Object> type = string("Names the code: /problems/no-leader.");
         type.put("format", "uri-reference");
         properties.put("type", type);
@@ -53,7 +53,7 @@ final class Problems {
         Map<String, Object> instance = string("The path of the request.");
         instance.put("format", "uri-reference");
         properties.put("instance", instance);
-        Map<String, Object> schema = JsonTree.object("type", "object");
+        Map<String, Object> schema = JsonValues.object("type", "object");
         schema.put("description", "An error (RFC 9457). Members that say nothing are left out.");
         schema.put("required", List.of("type", "title", "status", "code", "applied"));
         schema.put("properties", properties);
@@ -67,11 +67,11 @@ final class Problems {
     }
 
     private static Map<String, Object> string(String description) {
-        return described(JsonTree.object("type", "string"), description);
+        return described(JsonValues.object("type", "string"), description);
     }
 
     private static Map<String, Object> integer(String format) {
-        Map<String, Object> schema = JsonTree.object("type", "integer");
+        Map<String, Object> schema = JsonValues.object("type", "integer");
         schema.put("format", format);
         return schema;
     }

@@ -41,7 +41,7 @@ final class Schemas {
             Map<String, Object> schema = WellKnownSchemas.of(type);
             if (schema == null) {
                 // Stands there before its fields do: a message may hold itself.
-                schema = JsonTree.object();
+                schema = JsonValues.object();
                 made.put(name, schema);
                 fill(schema, type);
             }
@@ -52,9 +52,9 @@ final class Schemas {
 
     /** The schema of a field, with its comment. */
     Map<String, Object> of(FieldDescriptor field) {
-        Map<String, Object> schema = JsonTree.object();
+        Map<String, Object> schema = JsonValues.object();
         schema.putAll(value(field));
-        JsonTree.putUnlessEmpty(schema, "description", comments.of(field));
+        JsonValues.putUnlessEmpty(schema, "description", comments.of(field));
         if (field.getOptions().getDeprecated()) {
             schema.put("deprecated", true);
         }
@@ -64,12 +64,12 @@ final class Schemas {
     /** The schema of a field's value, without its comment. */
     Map<String, Object> value(FieldDescriptor field) {
         if (field.isMapField()) {
-            Map<String, Object> map = JsonTree.object("type", "object");
+            Map<String, Object> map = JsonValues.object("type", "object");
             map.put("additionalProperties", single(field.getMessageType().findFieldByNumber(2)));
             return map;
         }
         if (field.isRepeated()) {
-            Map<String, Object> list = JsonTree.object("type", "array");
+            Map<String, Object> list = JsonValues.object("type", "array");
             list.put("items", single(field));
             return list;
         }
@@ -91,8 +91,8 @@ final class Schemas {
             case UINT32, FIXED32 -> integer(0, UINT32_MAX);
             case INT64, SINT64, SFIXED64 -> integer(-SAFE_INTEGER_MAX, SAFE_INTEGER_MAX);
             case UINT64, FIXED64 -> integer(0, SAFE_INTEGER_MAX);
-            case BOOL -> JsonTree.object("type", "boolean");
-            case STRING -> JsonTree.object("type", "string");
+            case BOOL -> JsonValues.object("type", "boolean");
+            case STRING -> JsonValues.object("type", "string");
             case DOUBLE -> typed("number", "double");
             case FLOAT -> typed("number", "float");
             case BYTES -> base64();
@@ -101,19 +101,19 @@ final class Schemas {
     }
 
     static Map<String, Object> base64() {
-        Map<String, Object> schema = JsonTree.object("type", "string");
+        Map<String, Object> schema = JsonValues.object("type", "string");
         schema.put("contentEncoding", "base64");
         return schema;
     }
 
     private void fill(Map<String, Object> schema, Descriptor type) {
         schema.put("type", "object");
-        JsonTree.putUnlessEmpty(schema, "description", describe(type));
-        Map<String, Object> properties = JsonTree.object();
+        JsonValues.putUnlessEmpty(schema, "description", describe(type));
+        Map<String, Object> properties = JsonValues.object();
         type.getFields().stream()
                 .sorted(Comparator.comparingInt(FieldDescriptor::getNumber))
                 .forEach(field -> properties.put(field.getJsonName(), of(field)));
-        JsonTree.putUnlessEmpty(schema, "properties", properties);
+        JsonValues.putUnlessEmpty(schema, "properties", properties);
         List<OneofDescriptor> oneofs = type.getRealOneofs();
         if (oneofs.size() == 1
                 && oneofs.get(0).getFieldCount() == type.getFields().size()) {
@@ -140,13 +140,13 @@ final class Schemas {
     private Map<String, Object> of(EnumDescriptor type) {
         String name = type.getFullName();
         if (name.equals("google.protobuf.NullValue")) {
-            return JsonTree.object("type", "null");
+            return JsonValues.object("type", "null");
         }
         made.computeIfAbsent(name, unused -> {
             EnumNames names = EnumNames.of(type);
-            Map<String, Object> schema = JsonTree.object("type", "string");
+            Map<String, Object> schema = JsonValues.object("type", "string");
             schema.put("enum", names.choices());
-            JsonTree.putUnlessEmpty(schema, "description", describe(type, names));
+            JsonValues.putUnlessEmpty(schema, "description", describe(type, names));
             return schema;
         });
         return reference(name);
@@ -170,11 +170,11 @@ final class Schemas {
     }
 
     private static Map<String, Object> reference(String name) {
-        return JsonTree.object("$ref", "#/components/schemas/" + name);
+        return JsonValues.object("$ref", "#/components/schemas/" + name);
     }
 
     private static Map<String, Object> typed(String type, String format) {
-        Map<String, Object> schema = JsonTree.object("type", type);
+        Map<String, Object> schema = JsonValues.object("type", type);
         schema.put("format", format);
         return schema;
     }

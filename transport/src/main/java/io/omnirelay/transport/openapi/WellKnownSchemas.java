@@ -18,9 +18,9 @@ final class WellKnownSchemas {
             case DURATION ->
                 text("Seconds with a fraction and an s. Accepted, too: whole ms, m and h, such as 250ms.", "", "1.5s");
             case FIELD_MASK -> text("Fields in JSON notation, joined by commas.", "", "region,meta.labels");
-            case STRUCT -> described(JsonTree.object("type", "object"), "Any JSON object.");
-            case LIST_VALUE -> described(JsonTree.object("type", "array"), "Any JSON array.");
-            case VALUE -> described(JsonTree.object(), "Any JSON value.");
+            case STRUCT -> described(JsonValues.object("type", "object"), "Any JSON object.");
+            case LIST_VALUE -> described(JsonValues.object("type", "array"), "Any JSON array.");
+            case VALUE -> described(JsonValues.object(), "Any JSON value.");
             case ANY -> any();
             // As the scalar that it wraps.
             case WRAPPER -> Schemas.scalar(type.findFieldByNumber(1));
@@ -28,17 +28,17 @@ final class WellKnownSchemas {
     }
 
     private static Map<String, Object> any() {
-        Map<String, Object> properties = JsonTree.object();
-        properties.put("@type", JsonTree.object("type", "string"));
+        Map<String, Object> properties = JsonValues.object();
+        properties.put("@type", JsonValues.object("type", "string"));
         properties.put("value", Schemas.base64());
-        Map<String, Object> schema = JsonTree.object("type", "object");
+        Map<String, Object> schema = JsonValues.object("type", "object");
         schema.put("properties", properties);
         return described(schema, "A message of any type: the URL of its type, and its encoded bytes.");
     }
 
     private static Map<String, Object> text(String description, String format, String example) {
-        Map<String, Object> schema = JsonTree.object("type", "string");
-        JsonTree.putUnlessEmpty(schema, "format", format);
+        Map<String, Object> schema = JsonValues.object("type", "string");
+        JsonValues.putUnlessEmpty(schema, "format", format);
         described(schema, description);
         schema.put("examples", List.of(example));
         return schema;

@@ -215,7 +215,7 @@ class OpenApiContractTest {
         "security.json, components securitySchemes",
     })
     void part_isAsInItsGolden(String file, String place) throws IOException {
-        byte[] actual = JsonTree.write(at(document, place.split(" ")));
+        byte[] actual = JsonValues.write(at(document, place.split(" ")));
         Path golden = GOLDEN.resolve(file);
         if (Boolean.getBoolean("golden.write")) {
             Files.write(golden, actual);

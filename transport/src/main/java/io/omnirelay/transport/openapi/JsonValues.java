@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /** A JSON tree of maps, lists, strings, numbers and booleans. */
-final class JsonTree {
-    private JsonTree() {}
+final class JsonValues {
+    private JsonValues() {}
 
     /** An object whose members stay in the order in which they are put. */
     static Map<String, Object> object() {
