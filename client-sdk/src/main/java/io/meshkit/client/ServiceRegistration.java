@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerMutationResponse;
@@ -256,7 +257,7 @@ public final class ServiceRegistration implements AutoCloseable {
     private void again(Runnable step) {
         long pauseNanos;
         synchronized (this) {
-            pauseNanos = client.retryPolicy().backoffNanos(Math.min(failures++, 62));
+            pauseNanos = Backoff.nanos(client.retryPolicy(), Math.min(failures++, 62));
         }
         var unused = client.later(() -> steps.execute(step), pauseNanos);
     }

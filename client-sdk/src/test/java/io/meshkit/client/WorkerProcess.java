@@ -4,6 +4,9 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.shards.OwnerContext;
+import io.meshkit.client.internal.shards.PeerHold;
+import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.Shard;
@@ -152,8 +155,13 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     }
 
     @Override
-    public LeaseKeeper keeper() {
-        return keeper;
+    public LeaseHandle keep(long id, Duration ttl, long sentNanos, LeaseListener listener) {
+        return keeper.keep(id, ttl, sentNanos, listener);
+    }
+
+    @Override
+    public boolean isGoodFor(LeaseHandle lease, long nanos) {
+        return lease.isGoodFor(nanos);
     }
 
     @Override
