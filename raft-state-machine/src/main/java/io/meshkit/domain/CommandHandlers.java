@@ -27,6 +27,9 @@ import io.meshkit.domain.quotas.QuotaHandlers;
 import io.meshkit.domain.rebalance.LeaderHandlers;
 import io.meshkit.domain.rebalance.PlanHandlers;
 import io.meshkit.domain.rebalance.RebalancePolicyHandlers;
+import io.meshkit.domain.replication.CopyHandlers;
+import io.meshkit.domain.replication.FailoverHandlers;
+import io.meshkit.domain.replication.RegionHandlers;
 import io.meshkit.domain.restore.RestoreHandler;
 import io.meshkit.domain.shards.ShardHandlers;
 import io.meshkit.domain.transactions.TransactHandler;
@@ -70,6 +73,9 @@ public final class CommandHandlers {
         SystemHandlers.all().forEach(CommandHandlers::add);
         UpkeepHandlers.all().forEach(CommandHandlers::add);
         add(new RestoreHandler());
+        RegionHandlers.all().forEach(CommandHandlers::add);
+        FailoverHandlers.all().forEach(CommandHandlers::add);
+        CopyHandlers.all().forEach(CommandHandlers::add);
         add(MemberHandlers.note());
         add(new TransactHandler(CommandHandlers::ofRecord));
     }

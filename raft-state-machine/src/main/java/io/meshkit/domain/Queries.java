@@ -18,6 +18,7 @@ import io.meshkit.domain.query.ShardQueries;
 import io.meshkit.domain.query.SimulationQueries;
 import io.meshkit.domain.query.StateQueries;
 import io.meshkit.domain.query.VersionQueries;
+import io.meshkit.domain.replication.ReplicationQueries;
 import io.meshkit.storage.StoreView;
 import java.util.TreeMap;
 
@@ -45,6 +46,7 @@ public final class Queries {
         PolicyQueries.all().forEach(Queries::add);
         QuotaQueries.all().forEach(Queries::add);
         StateQueries.all().forEach(Queries::add);
+        ReplicationQueries.all().forEach(Queries::add);
     }
 
     private Queries() {}

@@ -8,6 +8,7 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.DocumentRules;
 import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.EntryApplier;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LaterFields;
 import io.meshkit.domain.kernel.Requests;
 import io.meshkit.domain.kernel.Tables;
@@ -98,7 +99,9 @@ public final class RegistryStateMachine {
         List<CommandOutcome> outcomes = new ArrayList<>(entry.getCommandsCount());
         for (Command logged : entry.getCommandsList()) {
             // Drops the fields that members of older versions do not know: they must have no effect here either.
-            Command command = LaterFields.OF_COMMANDS.asOf(applier.featureLevel(), logged);
+            Command command = applier.featureLevel() == FeatureLevel.NEWEST
+                    ? logged
+                    : LaterFields.OF_COMMANDS.asOf(applier.featureLevel(), logged);
             Commands.requireKnown(command);
             outcomes.add(applier.apply(request(command)));
         }

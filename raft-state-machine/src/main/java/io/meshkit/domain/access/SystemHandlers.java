@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.TokenKind;
 import io.meshkit.v1.Binding;
@@ -85,6 +86,11 @@ public final class SystemHandlers {
         }
         for (Binding binding : request.getBindingsList()) {
             Binding named = BindingHandlers.withId(binding);
+            if (context.region().covers(BINDING.refOf(named))) {
+                named = named.toBuilder()
+                        .setId(ReplicatedScope.LOCAL_BINDING + named.getId())
+                        .build();
+            }
             RecordRef<Binding> ref = BINDING.ref(named.getId());
             Binding current = BINDING.get(context.view(), ref);
             if (current == null) {

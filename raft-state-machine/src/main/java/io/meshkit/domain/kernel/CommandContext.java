@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandContext {
     private final Overlay overlay;
     private final StateCounters counters;
+    private final RegionContext region;
     private final DomainLimits limits;
     private final DocumentRules rules;
     private final Caller caller;
@@ -67,6 +68,7 @@ public final class CommandContext {
             long term) {
         this.overlay = new Overlay(view);
         this.counters = counters.copy();
+        this.region = new RegionContext(overlay, this.counters);
         this.limits = limits;
         this.rules = rules;
         this.caller = caller;
@@ -144,6 +146,7 @@ public final class CommandContext {
     }
 
     private <T extends Message> @Nullable ErrorDetail refusal(RecordRef<T> ref, @Nullable T record) {
+        region.touch(ref);
         ErrorDetail refused = authority.refusal(operation, ref, record, counters.timeMs);
         return refused == null && ref.kind().isObeyed(ref.name()) && counters.featureLevel >= FeatureLevel.STRICT_ACCESS
                 ? authority.refusalToGovern(operation, ref, record, counters.timeMs)
@@ -235,6 +238,11 @@ public final class CommandContext {
         isEvent = nextRevision > 1;
     }
 
+    /** This quorum's part in a replication. */
+    public RegionContext region() {
+        return region;
+    }
+
     /** For restoring a backup. */
     public Restoration restoration() {
         return new Restoration(overlay, counters);
@@ -247,9 +255,13 @@ public final class CommandContext {
 
     /** Has policies look at the command itself: it changes records without staging each of them. */
     public void askForAll() {
+        askAs(Requests.verb(command), "");
+    }
+
+    /** Has the policies of a verb hold for this command, which has that verb's effect on the cluster. */
+    public void askAs(String verb, String cluster) {
         if (policies != Policies.NONE) {
-            String verb = Requests.verb(command);
-            policies.find(verb, verb, "", "", askedBy);
+            policies.find(verb, Requests.verb(command), "", cluster, askedBy);
         }
     }
 
@@ -258,7 +270,7 @@ public final class CommandContext {
         isEvent = true;
     }
 
-    /** Greater than any owner epoch that was given out before the last restore. */
+    /** Greater than any owner epoch that was given out before the last restore or failover. */
     public long epochBase() {
         return counters.epochBase;
     }
@@ -290,6 +302,11 @@ public final class CommandContext {
         return nextRevision;
     }
 
+    /** For the headers of records that can be replicated: {@link #nextRevision}, unless another region was beyond it. */
+    public long modRevision() {
+        return Math.max(nextRevision, counters.lastModRevision + 1);
+    }
+
     /** Log time, Unix ms. */
     public long timeMs() {
         return counters.timeMs;
@@ -318,7 +335,10 @@ public final class CommandContext {
 
     /** A new number that was never used before, ≥ 1: a lease id or a fencing token. */
     public long nextGrant() {
-        return ++counters.lastGrant;
+        counters.lastGrant = region.isReplicated()
+                ? Topology.next(counters.lastGrant, region.row().getNumber())
+                : counters.lastGrant + 1;
+        return counters.lastGrant;
     }
 
     /** The number of leases, including this command's changes. */
@@ -357,6 +377,11 @@ public final class CommandContext {
     /** Stages a new record. */
     public <T extends Message> void create(RecordRef<T> ref, T record) {
         put(ref, null, null, stamped(ref, null, record));
+    }
+
+    /** Stages a record of another region as it is, with its header. */
+    public <T extends Message> void copy(RecordRef<T> ref, @Nullable T before, T after) {
+        put(ref, before, before == null ? null : Bytes.of(before), after);
     }
 
     /** The number of records of the kind, including this command's changes. */
@@ -417,16 +442,20 @@ public final class CommandContext {
     <T extends Message> T stamped(RecordRef<T> ref, @Nullable T before, T candidate) {
         RecordKind<T> kind = ref.kind();
         RecordMeta asked = kind.meta(candidate);
+        long revision = counters.lastModRevision > 0 && ReplicatedScope.canCover(kind) ? modRevision() : nextRevision;
         RecordMeta.Builder meta = before == null
-                ? RecordMeta.newBuilder().setCreateRevision(nextRevision)
+                ? RecordMeta.newBuilder().setCreateRevision(revision)
                 : kind.meta(before).toBuilder().clearLabels().clearAnnotations();
         meta.setVersion(meta.getVersion() + 1)
-                .setModRevision(nextRevision)
+                .setModRevision(revision)
                 .setUpdatedAt(time())
                 .setUpdatedBy(caller.principal())
                 .setChangeTicket(options.getChangeTicket())
                 .putAllLabels(asked.getLabelsMap())
                 .putAllAnnotations(asked.getAnnotationsMap());
+        if (region.isWriter(ref)) {
+            meta.setOrigin(region.row().getName()).putVersionVector(region.row().getName(), revision);
+        }
         return kind.derive(kind.withMeta(candidate, meta.build()));
     }
 
@@ -459,6 +488,7 @@ public final class CommandContext {
         if (!changedKeys.add(ref.key())) {
             throw new IllegalStateException(kind.name() + " " + ref.name() + " changes twice in one command");
         }
+        region.changed(ref);
         authorize(ref, before);
         authorize(ref, after);
         ask(ref, before);

@@ -8,6 +8,7 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DedupeRow;
 import io.meshkit.v1.ErrorDetail;
@@ -48,7 +49,7 @@ public final class Dedupe {
             return null;
         }
         DedupeRow found = Bytes.parse(DedupeRow.parser(), row);
-        if (found.getExpiresAtMs() > timeMs) {
+        if (found.getExpiresAtMs() > timeMs && !isLost(overlay, found)) {
             return found;
         }
         // The row is about to be overwritten, so its entry in the expiry table must go as well.
@@ -56,14 +57,40 @@ public final class Dedupe {
         return null;
     }
 
-    static void put(Overlay overlay, byte[] key, ByteString payloadHash, KeptOutcome kept, long expiresAtMs) {
-        DedupeRow row = DedupeRow.newBuilder()
+    /** A mutation that a forced failover has lost must not be reported as applied. */
+    private static boolean isLost(StoreView view, DedupeRow row) {
+        if (!row.hasPosition()) {
+            return false;
+        }
+        Topology topology = Topology.of(view);
+        return topology.epoch() > 0 && !topology.holds(row.getPosition());
+    }
+
+    /** @param origin null unless the command changed replicated records */
+    static DedupeRow.Builder row(ByteString payloadHash, KeptOutcome kept, @Nullable ChangeOrigin origin) {
+        DedupeRow.Builder row = DedupeRow.newBuilder()
                 .setPayloadHash(payloadHash)
                 .setOutcome(kept.outcome())
-                .setRecordRevision(kept.recordRevision())
-                .setExpiresAtMs(expiresAtMs)
-                .build();
-        overlay.put(Tables.DEDUPE, key, Bytes.of(row));
+                .setRecordRevision(kept.recordRevision());
+        return origin == null ? row : row.setPosition(origin.getAfter());
+    }
+
+    /** Keeps the outcome of another region's mutation, which has that revision here. It replaces any other. */
+    static void adopt(Overlay overlay, byte[] key, ChangeOrigin origin, long revision, long expiresAtMs) {
+        if (origin.getRetry().isEmpty()) {
+            return;
+        }
+        DedupeRow theirs = Bytes.parse(DedupeRow.parser(), origin.getRetry().toByteArray());
+        // As of the end of time any earlier row has expired, and leaves the expiry table.
+        find(overlay, key, Long.MAX_VALUE);
+        KeptOutcome kept = new KeptOutcome(
+                theirs.getOutcome().toBuilder().setRevision(revision).build(),
+                theirs.getRecordRevision() == 0 ? 0 : revision);
+        put(overlay, key, row(theirs.getPayloadHash(), kept, origin), expiresAtMs);
+    }
+
+    static void put(Overlay overlay, byte[] key, DedupeRow.Builder row, long expiresAtMs) {
+        overlay.put(Tables.DEDUPE, key, Bytes.of(row.setExpiresAtMs(expiresAtMs).build()));
         overlay.put(Tables.DEDUPE_EXPIRY, RowKeys.dedupeExpiry(expiresAtMs, key), Bytes.NONE);
     }
 

@@ -63,6 +63,13 @@ public record DomainLimits(
     public static final int DEDUPE_SWEEP_EVERY = 64;
 
     public static final int TRANSACTION_OPERATIONS_MAX = 256;
+
+    /** Encoded size of a response, without its record, that other regions keep for retries. */
+    public static final int REPLICATED_RESPONSE_BYTES_MAX = 64 << 10;
+
+    /** Failover epochs that are remembered. A region that is further behind is invalidated. */
+    public static final int EPOCHS_KEPT = 100;
+
     /** Shards of one claim, release or move by the leader; limits the size of its journal row. */
     public static final int SHARDS_PER_COMMAND_MAX = 256;
     /** A rebalance policy for each namespace that needs one. */

@@ -7,11 +7,13 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DedupeRow;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.ReplicateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -120,6 +122,9 @@ public final class EntryApplier {
                             "options.requestId", "the request id is missing", "the receiving node makes one")));
         }
         byte[] key = RowKeys.dedupe(request.caller().principal(), options.getRequestId());
+        if (request.operation() instanceof ReplicateRequest) {
+            return repeat(request, options, key);
+        }
         ByteString payloadHash = request.payloadHash();
         DedupeRow earlier = Dedupe.find(overlay, key, counters.timeMs);
         if (earlier != null) {
@@ -130,18 +135,37 @@ public final class EntryApplier {
         Decided decided = request.invalid()
                 .map(error -> Decided.keptWhole(rejected(error)))
                 .orElseGet(() -> decide(request, options));
-        if (isDenial(decided.outcome())) {
-            // Not stored: the refusal depends on the caller's rights, so the same request may succeed after a grant.
+        if (isDenial(decided.outcome()) || isForAnotherRegion(decided.outcome())) {
+            // Not stored: the same request may succeed after a grant or a failover.
             return decided.outcome();
         }
-        Dedupe.put(overlay, key, payloadHash, decided.kept(), counters.timeMs + limits.dedupeRetentionMs());
+        Dedupe.put(overlay, key, Dedupe.row(payloadHash, decided.kept(), decided.origin()), expiresAtMs());
         return decided.outcome();
     }
 
+    /** Applies a revision of another region. Its position guards against repeats; the outcome kept is the original's. */
+    private CommandOutcome repeat(Request<?> request, MutationOptions options, byte[] key) {
+        if (request.invalid().isPresent()) {
+            return rejected(request.invalid().get());
+        }
+        Decided decided = decide(request, options);
+        if (decided.origin() != null) {
+            Dedupe.adopt(overlay, key, decided.origin(), counters.revision, expiresAtMs());
+        }
+        return decided.outcome();
+    }
+
+    private long expiresAtMs() {
+        return counters.timeMs + limits.dedupeRetentionMs();
+    }
+
     /** The outcome to return, and the part of it that is stored. */
-    private record Decided(CommandOutcome outcome, KeptOutcome kept) {
+    private record Decided(
+            CommandOutcome outcome,
+            KeptOutcome kept,
+            @Nullable ChangeOrigin origin) {
         static Decided keptWhole(CommandOutcome outcome) {
-            return new Decided(outcome, KeptOutcome.whole(outcome));
+            return new Decided(outcome, KeptOutcome.whole(outcome), null);
         }
     }
 
@@ -211,24 +235,58 @@ public final class EntryApplier {
         }
         return switch (asked(context, reply)) {
             case Reply.Rejected(ErrorDetail error) -> Decided.keptWhole(rejected(error));
-            case Reply.Accepted accepted -> {
-                boolean changed = context.makesRevision();
-                replaced |= (counters.restore == null) != (context.counters().restore == null);
-                overlay.merge(context.overlay());
-                counters = context.counters();
-                if (changed) {
-                    commit(context, Requests.verb(request.operation()), options);
-                }
-                MutationResult.Builder result = result(options, accepted)
-                        .setChanged(changed)
-                        .setRevision(changed ? counters.revision : accepted.lastRevision());
-                Reply.EncodedResponse response = encoded(accepted, result);
-                CommandOutcome outcome = outcome(response.whole());
-                yield isJournaled(response.first(), context)
-                        ? new Decided(outcome, new KeptOutcome(outcome(response.others()), counters.revision))
-                        : Decided.keptWhole(outcome);
-            }
+            case Reply.Accepted accepted -> accept(context, request, accepted);
         };
+    }
+
+    private Decided accept(CommandContext context, Request<?> request, Reply.Accepted accepted) {
+        boolean changed = context.makesRevision();
+        replaced |= (counters.restore == null) != (context.counters().restore == null);
+        keep(context);
+        // The revision in a replicated record's header may be another region's.
+        boolean isCurrent = changed || counters.lastModRevision > 0;
+        MutationResult.Builder result = result(context.options(), accepted)
+                .setChanged(changed)
+                .setRevision(isCurrent ? counters.revision : accepted.lastRevision());
+        Reply.EncodedResponse response = encoded(accepted, result);
+        CommandOutcome outcome = outcome(response.whole());
+        if (!changed) {
+            return Decided.keptWhole(outcome);
+        }
+        KeptOutcome kept = isJournaled(response.first(), context)
+                ? new KeptOutcome(outcome(response.others()), counters.revision)
+                : KeptOutcome.whole(outcome);
+        ChangeOrigin origin = context.region().commit(counters.revision, context.modRevision());
+        if (origin != null && !request.caller().isSystem()) {
+            origin = origin.toBuilder().setRetry(retry(request, kept, result)).build();
+        }
+        journal(
+                context,
+                request.operation() instanceof ReplicateRequest copy
+                        ? copy.getVerb()
+                        : Requests.verb(request.operation()),
+                origin);
+        return new Decided(outcome, kept, origin);
+    }
+
+    /** What other regions need to answer a retry; of a large response only its result. */
+    private ByteString retry(Request<?> request, KeptOutcome kept, MutationResult.Builder result) {
+        KeptOutcome sent = kept;
+        if (kept.outcome().getResponse().size() > DomainLimits.REPLICATED_RESPONSE_BYTES_MAX) {
+            Reply.Accepted bare =
+                    new Reply.Accepted(request.handler().responsePrototype().newBuilderForType(), "", 0);
+            sent = KeptOutcome.whole(outcome(encoded(bare, result).whole()));
+        }
+        return Dedupe.row(request.payloadHash(), sent, null).build().toByteString();
+    }
+
+    /** Makes what the command has staged part of the entry. */
+    private void keep(CommandContext context) {
+        overlay.merge(context.overlay());
+        counters = context.counters();
+        if (context.makesRevision()) {
+            counters.revision = context.nextRevision();
+        }
     }
 
     /** Whether the response's first field is the record that the newest journal entry shows as its only change. */
@@ -263,7 +321,9 @@ public final class EntryApplier {
         // A caller that may not touch the records must not learn about the fence either.
         boolean isForbidden = reply instanceof Reply.Rejected(ErrorDetail error)
                 && error.getCode().equals(ErrorCode.FORBIDDEN.name());
-        return fenced == null || isForbidden ? reply : new Reply.Rejected(fenced);
+        ErrorDetail elsewhere = context.region().refusal(operation);
+        refused = elsewhere == null ? fenced : elsewhere;
+        return refused == null || isForbidden ? reply : new Reply.Rejected(refused);
     }
 
     /** Checks policies last: nobody should approve what would fail anyway. Without changes, none apply. */
@@ -292,9 +352,8 @@ public final class EntryApplier {
             return Decided.keptWhole(rejected(refused));
         }
         String id = context.changes().getLast().getName();
-        overlay.merge(context.overlay());
-        counters = context.counters();
-        commit(context, "RequestApproval", options);
+        keep(context);
+        journal(context, "RequestApproval", null);
         MutationResult.Builder result = result(options, accepted)
                 .setEtag("")
                 .setRevision(counters.revision)
@@ -324,8 +383,13 @@ public final class EntryApplier {
                         || outcome.getRejection().getCode().equals(ErrorCode.UNAUTHENTICATED.name()));
     }
 
-    private void commit(CommandContext context, String verb, MutationOptions options) {
-        counters.revision = context.nextRevision();
+    private static boolean isForAnotherRegion(CommandOutcome outcome) {
+        return outcome.getRejection().hasPrimary()
+                || outcome.getRejection().getCode().equals(ErrorCode.NO_QUORUM.name());
+    }
+
+    private void journal(CommandContext context, String verb, @Nullable ChangeOrigin origin) {
+        MutationOptions options = context.options();
         AuditEntry head = AuditEntry.newBuilder()
                 .setRevision(counters.revision)
                 .setTime(context.time())
@@ -335,14 +399,16 @@ public final class EntryApplier {
                 .setChangeTicket(options.getChangeTicket())
                 .setRequestId(options.getRequestId())
                 .build();
-        AuditEntry tail = AuditEntry.newBuilder()
+        AuditEntry.Builder tail = AuditEntry.newBuilder()
                 .setTerm(term)
                 .setLogIndex(index)
                 .setCredential(context.caller().proof())
-                .addAllDenied(context.denials())
-                .build();
+                .addAllDenied(context.denials());
+        if (origin != null) {
+            tail.setOrigin(origin);
+        }
         long journalBytes = counters.journalBytes;
-        entries.add(Journal.append(overlay, counters, head, context.encodedChanges(), tail));
+        entries.add(Journal.append(overlay, counters, head, context.encodedChanges(), tail.build()));
         entryBytes.add(Math.toIntExact(counters.journalBytes - journalBytes));
     }
 
@@ -381,6 +447,10 @@ public final class EntryApplier {
         var field = response.getDescriptorForType().findFieldByName("result");
         MutationResult result = ((MutationResult) response.getField(field))
                 .toBuilder().setReplayed(true).build();
+        if (result.getChanged()) {
+            // The mutation may have been made in another region, under a revision of that one.
+            result = result.toBuilder().setRevision(outcome.getRevision()).build();
+        }
         Message repeated = response.toBuilder().setField(field, result).build();
         return outcome.toBuilder()
                 .setResponse(UnsafeByteOperations.unsafeWrap(Bytes.of(repeated)))

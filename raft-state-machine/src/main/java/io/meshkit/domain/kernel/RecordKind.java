@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
 public interface RecordKind<T extends Message> {
     /**
      * The name used in audit entries: peer, cluster, shard, config, leadership, role, binding, token, join_token,
-     * certificate, revocation, issuing_policy, member, action_policy, approval, namespace_quota, worker, rebalance_policy
-     * or rebalance_plan.
+     * certificate, revocation, issuing_policy, member, action_policy, approval, namespace_quota, worker, rebalance_policy,
+     * rebalance_plan or replication.
      */
     String name();
 

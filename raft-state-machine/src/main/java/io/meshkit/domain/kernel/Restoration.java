@@ -83,6 +83,7 @@ public final class Restoration {
         overlay.clear(KeyRange.all(Tables.JOURNAL));
         overlay.clear(KeyRange.tag(Tables.INDEX, RowKeys.AUDIT_BY_RECORD));
         overlay.clear(KeyRange.tag(Tables.INDEX, RowKeys.AUDIT_BY_REQUEST));
+        overlay.clear(KeyRange.tag(Tables.INDEX, RowKeys.AUDIT_BY_SEQUENCE));
         overlay.clear(KeyRange.all(Tables.HISTORY));
         // Stored outcomes refer to the journal.
         overlay.clear(KeyRange.all(Tables.DEDUPE));
@@ -104,6 +105,10 @@ public final class Restoration {
         overlay.put(Tables.RECORDS, ref.key(), Bytes.of(record));
         kind.indexKeys(record).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
         counters.add(kind.name(), 1);
+        if (kind.meta(record).hasOrigin()) {
+            counters.lastModRevision =
+                    Math.max(counters.lastModRevision, kind.meta(record).getModRevision());
+        }
         kind.onChange(context, ref, null, record);
     }
 

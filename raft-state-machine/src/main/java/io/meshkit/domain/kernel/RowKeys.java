@@ -36,6 +36,7 @@ public final class RowKeys {
     public static final int WORKER = 50;
     public static final int REBALANCE_POLICY = 51;
     public static final int REBALANCE_PLAN = 52;
+    public static final int REPLICATION = 60;
 
     /** In {@link Tables#INDEX}: owner, shard. */
     public static final int SHARDS_BY_OWNER = 1;
@@ -51,6 +52,8 @@ public final class RowKeys {
     public static final int AUDIT_BY_RECORD = 6;
     /** Request id, revision. */
     public static final int AUDIT_BY_REQUEST = 7;
+
+    public static final int AUDIT_BY_SEQUENCE = 8;
 
     /** Subject's kind, subject, binding. */
     public static final int BINDINGS_BY_SUBJECT = 20;
@@ -93,6 +96,11 @@ public final class RowKeys {
         return new KeyWriter().tag(AUDIT_BY_REQUEST).text(requestId).toBytes();
     }
 
+    /** Prefix of the index rows of the replicated revisions that follow the sequence; the revision follows. */
+    public static byte[] auditBySequencePrefix(long sequence) {
+        return new KeyWriter().tag(AUDIT_BY_SEQUENCE).number(sequence).toBytes();
+    }
+
     /** The keys in {@link Tables#INDEX} that lead to an audit entry. */
     public static List<byte[]> auditIndex(AuditEntry entry) {
         List<byte[]> keys = new ArrayList<>(entry.getChangesCount() + 1);
@@ -100,6 +108,10 @@ public final class RowKeys {
             keys.add(withRevision(auditByRecordPrefix(change.getKind(), change.getName()), entry.getRevision()));
         }
         keys.add(withRevision(auditByRequestPrefix(entry.getRequestId()), entry.getRevision()));
+        if (entry.hasOrigin()) {
+            keys.add(withRevision(
+                    auditBySequencePrefix(entry.getOrigin().getBefore().getSequence()), entry.getRevision()));
+        }
         return keys;
     }
 

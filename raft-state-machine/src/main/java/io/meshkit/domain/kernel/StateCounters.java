@@ -3,6 +3,7 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RestoreRow;
 import io.meshkit.v1.StateRow;
 import java.util.Map;
@@ -43,6 +44,12 @@ final class StateCounters {
 
     long epochBase;
 
+    /** Without a name unless the quorum is a region. */
+    RegionRow region;
+
+    /** The highest mod_revision given out in any region; 0 if records were never replicated. */
+    long lastModRevision;
+
     private final TreeMap<String, Long> counts;
 
     private StateCounters(StateRow row) {
@@ -64,6 +71,8 @@ final class StateCounters {
         featureVersion = row.getFeatureVersion();
         restore = row.hasRestore() ? row.getRestore() : null;
         epochBase = row.getEpochBase();
+        region = row.getRegion();
+        lastModRevision = row.getLastModRevision();
         counts = new TreeMap<>();
         for (StateRow.RecordCount count : row.getCountsList()) {
             counts.put(count.getKind(), count.getRecords());
@@ -89,6 +98,8 @@ final class StateCounters {
         featureVersion = other.featureVersion;
         restore = other.restore;
         epochBase = other.epochBase;
+        region = other.region;
+        lastModRevision = other.lastModRevision;
         counts = new TreeMap<>(other.counts);
     }
 
@@ -144,7 +155,10 @@ final class StateCounters {
         if (restore != null) {
             row.setRestore(restore);
         }
-        row.setEpochBase(epochBase);
+        if (!region.getName().isEmpty()) {
+            row.setRegion(region);
+        }
+        row.setEpochBase(epochBase).setLastModRevision(lastModRevision);
         for (Map.Entry<String, Long> count : counts.entrySet()) {
             row.addCountsBuilder().setKind(count.getKey()).setRecords(count.getValue());
         }

@@ -156,7 +156,7 @@ public final class HoldHandlers {
                     .setHolderNodeId(shard.getHolder().getNodeId())
                     .build();
         }
-        long epoch = Holds.freeEpoch(shard);
+        long epoch = Math.max(Holds.freeEpoch(shard), context.epochBase() + 1);
         context.change(
                 ref,
                 shard,

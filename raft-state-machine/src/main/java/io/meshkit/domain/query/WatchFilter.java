@@ -6,6 +6,8 @@ import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.LabelSelector;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.v1.ListClustersRequest;
@@ -15,6 +17,7 @@ import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.WatchClustersRequest;
 import io.meshkit.v1.WatchConfigRequest;
 import io.meshkit.v1.WatchEventType;
@@ -45,6 +48,13 @@ public final class WatchFilter {
         boolean test(String kind, String name, RegistryRecord record);
     }
 
+    private record Replicated(ReplicationScope scope) implements NamePredicate {
+        @Override
+        public boolean test(String kind, String name, RegistryRecord record) {
+            return ReplicatedScope.covers(scope, RecordKinds.ofName(kind), name);
+        }
+    }
+
     private WatchFilter(
             List<String> kinds,
             List<String> topics,
@@ -67,7 +77,7 @@ public final class WatchFilter {
     public static WatchFilter of(Message request, Check check) {
         byte[] hash = hash(request);
         return switch (request) {
-            case WatchRequest all -> ofAll(all, hash, check);
+            case WatchRequest all -> all.hasReplicated() ? ofReplicated(all, hash, check) : ofAll(all, hash, check);
             case WatchPeersRequest peers -> {
                 check.optionalId("id", peers.getId());
                 var matches = PeerQueries.filter(listOf(peers), check);
@@ -117,6 +127,25 @@ public final class WatchFilter {
                 throw new IllegalArgumentException(
                         "not a watch: " + request.getDescriptorForType().getFullName());
         };
+    }
+
+    /** Takes no other filter: rights that are narrowed to one would be checked against it, and get everything. */
+    private static WatchFilter ofReplicated(WatchRequest request, byte[] hash, Check check) {
+        WatchRequest others =
+                request.toBuilder().clearRead().clearWatch().clearReplicated().build();
+        check.that(
+                others.getAllFields().isEmpty(), "replicated", "it comes with another filter", "leave the others out");
+        ReplicatedScope.check("replicated", request.getReplicated(), check);
+        List<String> kinds = RecordKinds.ALL.stream()
+                .filter(ReplicatedScope::canCover)
+                .map(RecordKind::name)
+                .toList();
+        return new WatchFilter(kinds, kinds, new Replicated(request.getReplicated()), any -> true, hash);
+    }
+
+    /** Whether it is another region's, which needs the origins of changes. */
+    public boolean isReplicated() {
+        return named instanceof Replicated;
     }
 
     private static WatchFilter ofAll(WatchRequest request, byte[] hash, Check check) {

@@ -136,7 +136,7 @@ final class CreatePlanHandler implements CommandHandler<CreateRebalancePlanReque
     /** A new plan of the caller, without moves. */
     static RebalancePlan.Builder begun(CommandContext context, String namespace) {
         return RebalancePlan.newBuilder()
-                .setId(RebalancePlanKind.id(namespace, context.nextRevision()))
+                .setId(RebalancePlanKind.id(namespace, context.modRevision()))
                 .setNamespace(namespace)
                 .setCreatedBy(context.principal())
                 .setCreatedAt(context.time());

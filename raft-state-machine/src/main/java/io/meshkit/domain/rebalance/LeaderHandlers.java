@@ -15,6 +15,7 @@ import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.ownership.Owners;
 import io.meshkit.domain.peers.PeerDuties;
 import io.meshkit.domain.records.RebalancePlanKind;
+import io.meshkit.domain.records.ShardKind;
 import io.meshkit.v1.AdvanceRebalancePlanRequest;
 import io.meshkit.v1.BalanceShardsRequest;
 import io.meshkit.v1.ErrorDetail;
@@ -123,7 +124,8 @@ public final class LeaderHandlers {
     private static Shard given(CommandContext context, Owners owners, Shard shard, String owner) {
         Shard.Builder next = shard.toBuilder();
         if (!owner.equals(shard.getOwnerNodeId())) {
-            next.setOwnerNodeId(owner).setOwnerEpoch(shard.getOwnerEpoch() + 1);
+            next.setOwnerNodeId(owner)
+                    .setOwnerEpoch(ShardKind.nextOwnerEpoch(shard.getOwnerEpoch(), context.epochBase()));
         }
         if (Rebalancing.losesLeader(owners, shard.getLeaderId())) {
             next.setLeaderId(owner);

@@ -3,9 +3,11 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.records.ShardKind.SHARD;
 
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.ownership.Owners;
+import io.meshkit.domain.records.ShardKind;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
@@ -147,7 +149,7 @@ final class PlanSteps {
         String why = move.getFromNodeId() + " did not let go within " + policy.moveTimeoutMs() + " ms";
         return move.getAttempts() < ATTEMPTS_MAX
                 ? ended(move, RebalanceMove.State.PENDING, why + "; it is tried again").toBuilder()
-                        .setOwnerEpoch(shard.getOwnerEpoch() + 1)
+                        .setOwnerEpoch(nextEpoch(shard))
                         .build()
                 : ended(move, RebalanceMove.State.FAILED, why);
     }
@@ -167,7 +169,7 @@ final class PlanSteps {
                 .clearDetail()
                 .setStartedAt(Times.timestamp(nowMs))
                 .setAttempts(move.getAttempts() + 1)
-                .setOwnerEpoch(shard.getOwnerEpoch() + 1)
+                .setOwnerEpoch(nextEpoch(shard))
                 .build();
     }
 
@@ -223,8 +225,13 @@ final class PlanSteps {
                 shard,
                 shard.toBuilder()
                         .setOwnerNodeId(owner)
-                        .setOwnerEpoch(shard.getOwnerEpoch() + 1)
+                        .setOwnerEpoch(nextEpoch(shard))
                         .build()));
+    }
+
+    private long nextEpoch(Shard shard) {
+        return ShardKind.nextOwnerEpoch(
+                shard.getOwnerEpoch(), StateRows.read(view).getEpochBase());
     }
 
     private boolean hasRoom(RebalanceMove move) {

@@ -31,7 +31,8 @@ public final class RecordKinds {
             NamespaceQuotaKind.NAMESPACE_QUOTA,
             WorkerKind.WORKER,
             RebalancePolicyKind.REBALANCE_POLICY,
-            RebalancePlanKind.REBALANCE_PLAN);
+            RebalancePlanKind.REBALANCE_PLAN,
+            ReplicationKind.REPLICATION);
 
     private RecordKinds() {}
 
@@ -41,10 +42,18 @@ public final class RecordKinds {
 
     /** @throws IllegalArgumentException if there is no such kind */
     public static RecordKind<?> ofName(String name) {
-        return ALL.stream()
-                .filter(kind -> kind.name().equals(name))
-                .findFirst()
-                .orElseThrow(() -> new IllegalArgumentException("no kind " + name));
+        for (RecordKind<?> kind : ALL) {
+            if (kind.name().equals(name)) {
+                return kind;
+            }
+        }
+        throw new IllegalArgumentException("no kind " + name);
+    }
+
+    /** Names the record inside. */
+    @SuppressWarnings("unchecked") // The kind was determined from the record.
+    public static RecordRef<Message> refOf(RegistryRecord record) {
+        return ((RecordKind<Message>) ofName(set(record).getName())).refOf(unwrap(record));
     }
 
     /** Names a record as audit entries do; for a shard: namespace/shardId. The namespace may also be the whole name. */

@@ -81,6 +81,11 @@ public final class ShardKind implements RecordKind<Shard> {
         return Math.max(context.epochBase(), lastInHistory(context.view(), namespace, shardId));
     }
 
+    /** The epoch of the next owner: also above those that a former primary may have given out. */
+    public static long nextOwnerEpoch(long epoch, long epochBase) {
+        return Math.max(epoch, epochBase) + 1;
+    }
+
     private static long lastInHistory(StoreView view, String namespace, String shardId) {
         byte[] prefix = historyPrefix(namespace, shardId);
         try (Cursor cursor = view.scanDescending(Tables.HISTORY, prefix, Keys.prefixEnd(prefix))) {

@@ -35,9 +35,15 @@ public final class WorkerKind implements RecordKind<Worker> {
     @Override
     public void onChange(
             CommandContext context, RecordRef<Worker> ref, @Nullable Worker before, @Nullable Worker after) {
-        if (after == null && before != null) {
+        if (before != null
+                && after != null
+                && before.getLease().getId() == after.getLease().getId()) {
+            return;
+        }
+        if (before != null) {
             context.endLease(before.getLease().getId());
-        } else if (before == null && after != null) {
+        }
+        if (after != null) {
             context.putLease(LeaseRow.newBuilder()
                     .setId(after.getLease().getId())
                     .setKind(name())

@@ -81,6 +81,12 @@ public final class RestoreHandler implements CommandHandler<RestoreRequest> {
 
     private static Reply begin(CommandContext context, String id, RestoreBegin begin) {
         Restoration restoration = context.restoration();
+        if (context.region().isReplicated()) {
+            return new Reply.Rejected(Errors.precondition(
+                    "this quorum is region " + context.region().row().getName()
+                            + ": a restore would not reach the others",
+                    "take it out first: omnirelay mesh replication leave; afterwards let the others follow it again"));
+        }
         long existing = RestoredRecords.existing(context);
         if (existing > 0 && !begin.getReplace() && restoration.running() == null) {
             return new Reply.Rejected(Errors.precondition(

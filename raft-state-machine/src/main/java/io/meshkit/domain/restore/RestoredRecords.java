@@ -103,7 +103,8 @@ final class RestoredRecords {
         T next = (T) asOfNow(context, inside);
         if (!next.equals(record)) {
             RecordMeta meta = kind.meta(record).toBuilder()
-                    .setModRevision(context.nextRevision())
+                    .setModRevision(
+                            Math.max(context.nextRevision(), kind.meta(record).getModRevision() + 1))
                     .build();
             next = kind.derive(kind.withMeta(next, meta));
         }

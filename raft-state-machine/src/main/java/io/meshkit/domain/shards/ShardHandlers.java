@@ -125,7 +125,7 @@ public final class ShardHandlers {
         Shard.Builder shard = asked.toBuilder()
                 // Adding zero turns -0 into 0: both are the same capacity and must have the same checksum.
                 .setCapacityHint(asked.getCapacityHint() + 0.0)
-                .setOwnerEpoch(moves ? epoch + 1 : epoch)
+                .setOwnerEpoch(moves ? ShardKind.nextOwnerEpoch(epoch, context.epochBase()) : epoch)
                 .setChecksum(current == null ? "" : current.getChecksum())
                 .clearHolder();
         if (current != null && current.hasHolder()) {
@@ -155,7 +155,10 @@ public final class ShardHandlers {
         return Decision.put(current.toBuilder()
                 .setOwnerNodeId(request.getOwnerNodeId())
                 .setLeaderId(request.getLeaderId())
-                .setOwnerEpoch(moves ? current.getOwnerEpoch() + 1 : current.getOwnerEpoch())
+                .setOwnerEpoch(
+                        moves
+                                ? ShardKind.nextOwnerEpoch(current.getOwnerEpoch(), context.epochBase())
+                                : current.getOwnerEpoch())
                 .build());
     }
 

@@ -1,0 +1,72 @@
+package io.meshkit.domain.kernel;
+
+import io.meshkit.v1.ReplicationScope;
+import java.util.List;
+
+/** Which records a {@link ReplicationScope} covers. Kind and name alone decide, so no change moves a record in or out. */
+public final class ReplicatedScope {
+    /** The kinds that a scope can name; the others come with these, or are never replicated. */
+    public static final List<String> CHOICES =
+            List.of("action_policy", "binding", "config", "issuing_policy", "leadership", "peer", "shard");
+
+    /** Bindings with this prefix are a region's own, so that no other region can lock its administrators out. */
+    public static final String LOCAL_BINDING = "local.";
+
+    /** Bindings with this prefix let the regions read each other. */
+    public static final String REGION_BINDING = "region.";
+
+    private ReplicatedScope() {}
+
+    public static boolean covers(ReplicationScope scope, RecordKind<?> kind, String name) {
+        return switch (kind.name()) {
+            case "replication", "cluster" -> true;
+            case "peer" -> has(scope, "peer") || has(scope, "shard");
+            case "shard", "worker", "rebalance_policy", "rebalance_plan" -> coversShards(scope, kind.namespace(name));
+            case "namespace_quota" -> coversShards(scope, name);
+            case "role" -> has(scope, "binding");
+            case "binding" ->
+                name.startsWith(REGION_BINDING) || (has(scope, "binding") && !name.startsWith(LOCAL_BINDING));
+            default -> CHOICES.contains(kind.name()) && has(scope, kind.name());
+        };
+    }
+
+    /** Whether any scope can cover records of the kind. */
+    public static boolean canCover(RecordKind<?> kind) {
+        return covers(ReplicationScope.getDefaultInstance(), kind, "");
+    }
+
+    public static boolean coversShards(ReplicationScope scope, String namespace) {
+        return has(scope, "shard")
+                && (scope.getNamespacesCount() == 0 || scope.getNamespacesList().contains(namespace));
+    }
+
+    /** Whether it covers records that have leases. */
+    public static boolean hasLeases(ReplicationScope scope) {
+        return has(scope, "peer") || has(scope, "shard") || has(scope, "leadership");
+    }
+
+    public static boolean isWhole(ReplicationScope scope) {
+        return scope.getNamespacesCount() == 0 && CHOICES.stream().allMatch(kind -> has(scope, kind));
+    }
+
+    public static void check(String field, ReplicationScope scope, Check check) {
+        check.each(
+                        field + ".kinds",
+                        scope.getKindsCount(),
+                        i -> check.that(
+                                CHOICES.contains(scope.getKinds(i)),
+                                field + ".kinds",
+                                "the kind " + Check.shown(scope.getKinds(i)) + " cannot be chosen",
+                                "some of: " + String.join(", ", CHOICES)))
+                .ids(field + ".namespaces", scope.getNamespacesList())
+                .that(
+                        scope.getNamespacesCount() == 0 || has(scope, "shard"),
+                        field + ".namespaces",
+                        "namespaces are named, but shards are not replicated",
+                        "add the kind shard, or name no namespace");
+    }
+
+    private static boolean has(ReplicationScope scope, String kind) {
+        return scope.getKindsCount() == 0 || scope.getKindsList().contains(kind);
+    }
+}

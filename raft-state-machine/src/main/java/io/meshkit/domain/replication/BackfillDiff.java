@@ -1,0 +1,71 @@
+package io.meshkit.domain.replication;
+
+import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.CopiedRecord;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.ReplicationScope;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+
+/**
+ * Finds what a backfill has to change, part by part: it merges another region's records with this one's, both in order
+ * of key. Memory does not grow with their number. Thread: one.
+ */
+public final class BackfillDiff {
+    private static final int PART_RECORDS = 1_000;
+    private static final int PART_BYTES = 256 << 10;
+    private static final byte[] END = {(byte) 0xFF};
+
+    private final ReplicationScope scope;
+    private final Iterator<RegistryRecord> source;
+    private RegistryRecord theirs = RegistryRecord.getDefaultInstance();
+    private byte[] theirKey = END;
+    private byte[] from = Keys.EMPTY;
+
+    public BackfillDiff(ReplicationScope scope, Iterator<RegistryRecord> source) {
+        this.scope = scope;
+        this.source = source;
+        advance();
+    }
+
+    /** The next differences; none if there are no more. The view need not show the parts before. */
+    public List<CopiedRecord> next(StoreView view) {
+        List<CopiedRecord> part = new ArrayList<>();
+        try (ScopeCursor ours = new ScopeCursor(view, scope, from)) {
+            boolean more = ours.next();
+            long bytes = 0;
+            while ((more || !Arrays.equals(theirKey, END)) && part.size() < PART_RECORDS && bytes < PART_BYTES) {
+                int order = more ? Keys.compare(ours.key(), theirKey) : 1;
+                byte[] ourRow = order <= 0 ? ours.row() : Bytes.NONE;
+                if (order != 0 || !Arrays.equals(ourRow, Bytes.of(RecordKinds.unwrap(theirs)))) {
+                    part.add(CopiedRecord.newBuilder()
+                            .setRecord(order < 0 ? ours.record() : theirs)
+                            .setDeleted(order < 0)
+                            .build());
+                    bytes += ourRow.length + part.getLast().getSerializedSize();
+                }
+                from = Keys.after(order < 0 ? ours.key() : theirKey);
+                if (order <= 0) {
+                    more = ours.next();
+                }
+                if (order >= 0) {
+                    advance();
+                }
+            }
+        }
+        return part;
+    }
+
+    private void advance() {
+        theirKey = END;
+        if (source.hasNext()) {
+            theirs = source.next();
+            theirKey = RecordKinds.refOf(theirs).key();
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.meshkit.domain.replication;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.records.ReplicationKind;
+import io.meshkit.v1.BackfillRequest;
+import io.meshkit.v1.ChangeOrigin;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CopiedRecord;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.LeaseRow;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.ReplicateRequest;
+import io.meshkit.v1.WatchChange;
+import io.meshkit.v1.WatchEvent;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/** Takes over the records of another region, by revision or by backfill. Only the leader proposes these. */
+public final class CopyHandlers {
+    private CopyHandlers() {}
+
+    public static List<CommandHandler<?>> all() {
+        return List.of(
+                new RegionVerb<>(
+                        ReplicateRequest.getDefaultInstance(),
+                        (request, check) -> check(request.getRecordsList(), check),
+                        CopyHandlers::replicate),
+                new RegionVerb<>(
+                        BackfillRequest.getDefaultInstance(),
+                        (request, check) ->
+                                check(request.getRecordsList(), check.id("backfillId", request.getBackfillId())),
+                        CopyHandlers::backfill));
+    }
+
+    /** The command that repeats a change of a watch of replicated records. */
+    public static Command repeating(WatchChange change) {
+        ReplicateRequest.Builder request = ReplicateRequest.newBuilder()
+                .setVerb(change.getVerb())
+                .setOrigin(change.getOrigin())
+                .setOptions(MutationOptions.newBuilder()
+                        .setRequestId(change.getRequestId())
+                        .setReason(change.getReason())
+                        .setChangeTicket(change.getChangeTicket()));
+        for (WatchEvent event : change.getEventsList()) {
+            request.addRecords(CopiedRecord.newBuilder()
+                    .setRecord(event.hasRecord() ? event.getRecord() : event.getPrevious())
+                    .setDeleted(!event.hasRecord()));
+        }
+        return Commands.ofSystem(request.build(), change.getActor());
+    }
+
+    private static void check(List<CopiedRecord> records, Check check) {
+        for (CopiedRecord copied : records) {
+            check.that(
+                    copied.getRecord().getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
+                    "records",
+                    "a record of a kind that this version does not know",
+                    "upgrade this region");
+        }
+    }
+
+    private static @Nullable ErrorDetail replicate(CommandContext context, ReplicateRequest request) {
+        RegionRow row = context.region().row();
+        ChangeOrigin origin = request.getOrigin();
+        if (row.getRole() != RegionRole.REGION_ROLE_FOLLOWER
+                || !origin.getBefore().equals(row.getPosition())
+                || request.getRecordsCount() == 0
+                || origin.getAfter().getSequence() != row.getPosition().getSequence() + request.getRecordsCount()) {
+            return Errors.precondition(
+                    "revision " + origin.getRevision() + " of " + origin.getRegion()
+                            + " is not the next for this region",
+                    "go on from its position");
+        }
+        ErrorDetail refused = copy(context, request.getRecordsList());
+        if (refused == null) {
+            context.region().repeat(origin);
+            if (context.hasChanged(ReplicationKind.REPLICATION.ref())) {
+                adopt(context);
+            }
+        }
+        return refused;
+    }
+
+    private static @Nullable ErrorDetail backfill(CommandContext context, BackfillRequest request) {
+        RegionRow row = context.region().row();
+        if (request.hasBegin()) {
+            return begin(context, request.getBackfillId(), new Topology(request.getBegin()));
+        }
+        if (!row.getBackfillId().equals(request.getBackfillId())) {
+            return Errors.precondition("another backfill has begun since", "leave it to that one");
+        }
+        ErrorDetail refused = copy(context, request.getRecordsList());
+        if (refused == null && request.hasEnd()) {
+            context.region()
+                    .row(row.toBuilder()
+                            .clearBackfillId()
+                            .setRole(RegionRole.REGION_ROLE_FOLLOWER)
+                            .setBaseRevision(context.nextRevision() + 1));
+            context.region().reach(request.getEnd());
+            context.event();
+            adopt(context);
+        }
+        return refused;
+    }
+
+    private static @Nullable ErrorDetail begin(CommandContext context, String id, Topology source) {
+        RegionRow row = context.region().row();
+        boolean losesNothing = row.getRole() == RegionRole.REGION_ROLE_BACKFILLING
+                || (row.getRole() == RegionRole.REGION_ROLE_FOLLOWER && source.holds(row.getPosition()));
+        if (!losesNothing
+                || source.epoch() < row.getEpoch()
+                || !source.record()
+                        .getId()
+                        .equals(Topology.of(context.view()).record().getId())) {
+            return Errors.precondition("the backfill would drop changes of this region", "only a rejoin may");
+        }
+        context.region().row(backfilling(row).setBackfillId(id));
+        RegionRecords.copy(context, source.record());
+        return null;
+    }
+
+    static RegionRow.Builder backfilling(RegionRow row) {
+        return row.toBuilder()
+                .setRole(RegionRole.REGION_ROLE_BACKFILLING)
+                .clearPosition()
+                .clearFenceSequence()
+                .clearWritesStopped();
+    }
+
+    /** The record that was copied may name this region as the primary. */
+    private static void adopt(CommandContext context) {
+        context.region().adopt(Topology.of(context.view()));
+        if (context.region().row().getRole() == RegionRole.REGION_ROLE_PRIMARY) {
+            FailoverHandlers.takeOver(context, false);
+        }
+    }
+
+    private static @Nullable ErrorDetail copy(CommandContext context, List<CopiedRecord> records) {
+        for (CopiedRecord copied : records) {
+            RecordRef<Message> ref = RecordKinds.refOf(copied.getRecord());
+            Message before = ref.kind().get(context.view(), ref);
+            if (!context.region().covers(ref) || context.hasChanged(ref) || (copied.getDeleted() && before == null)) {
+                return Errors.precondition(
+                        "the change of " + ref.kind().name() + " " + ref.name() + " does not fit this region's records",
+                        "compare them: omnirelay mesh replication verify; rejoin copies them anew");
+            }
+            if (copied.getDeleted()) {
+                context.remove(ref, Objects.requireNonNull(before));
+            } else {
+                context.copy(ref, before, RecordKinds.unwrap(copied.getRecord()));
+                markSuspect(context, copied.getRecord().getPeer());
+            }
+        }
+        return null;
+    }
+
+    /** A suspect peer's lease is in its grace, also after a failover. */
+    private static void markSuspect(CommandContext context, Peer peer) {
+        LeaseRow lease = LeaseRows.get(context.view(), peer.getLease().getId());
+        boolean suspect = peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT;
+        if (lease != null && lease.getSuspect() != suspect) {
+            context.putLease(lease.toBuilder()
+                    .setSuspect(suspect)
+                    .setGeneration(lease.getGeneration() + 1)
+                    .build());
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.meshkit.domain.replication;
+
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.v1.AdvanceFailoverRequest;
+import io.meshkit.v1.ChangeKind;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.FenceWritesRequest;
+import io.meshkit.v1.InvalidateRegionRequest;
+import io.meshkit.v1.LeaseRow;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RejoinRegionRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.UnfenceWritesRequest;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How the primary changes. A planned failover is decided in the old primary's log alone: until it hands over there it
+ * can go on itself, and afterwards it never does. So no lost answer can leave two primaries.
+ */
+public final class FailoverHandlers {
+    private FailoverHandlers() {}
+
+    public static List<CommandHandler<?>> all() {
+        return List.of(
+                new PromoteHandler(),
+                RegionVerb.unchecked(
+                        FenceWritesRequest.getDefaultInstance(), (context, request) -> fence(context, true)),
+                RegionVerb.unchecked(
+                        UnfenceWritesRequest.getDefaultInstance(), (context, request) -> fence(context, false)),
+                RegionVerb.unchecked(AdvanceFailoverRequest.getDefaultInstance(), FailoverHandlers::advance),
+                new RegionVerb<>(
+                        InvalidateRegionRequest.getDefaultInstance(),
+                        (request, check) -> RegionChecks.replication("newer", request.getNewer(), check),
+                        FailoverHandlers::invalidate),
+                RegionVerb.unchecked(RejoinRegionRequest.getDefaultInstance(), FailoverHandlers::rejoin));
+    }
+
+    private static @Nullable ErrorDetail fence(CommandContext context, boolean fenced) {
+        ErrorDetail refused = RegionVerb.unlessPrimary(context);
+        if (refused == null) {
+            RegionRecords.put(
+                    context, Topology.of(context.view()).record().toBuilder().setFenced(fenced));
+        }
+        return refused;
+    }
+
+    private static @Nullable ErrorDetail advance(CommandContext context, AdvanceFailoverRequest request) {
+        Topology topology = Topology.of(context.view());
+        Failover failover = topology.record().getFailover();
+        RegionRow row = context.region().row();
+        boolean follows = switch (request.getStep()) {
+            case FAILOVER_STEP_HANDED_OVER ->
+                row.getWritesStopped() && request.getTargetPosition().equals(row.getPosition());
+            case FAILOVER_STEP_ABORTED -> row.getWritesStopped();
+            case FAILOVER_STEP_DONE -> failover.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER;
+            case FAILOVER_STEP_WRITES_STOPPED, FAILOVER_STEP_UNSPECIFIED, UNRECOGNIZED -> false;
+        };
+        if (!follows
+                || row.getRole() != RegionRole.REGION_ROLE_PRIMARY
+                || !failover.getId().equals(request.getFailoverId())) {
+            return Errors.precondition("the failover has gone on since", "decide anew");
+        }
+        Failover.Builder next = failover.toBuilder().setStep(request.getStep());
+        Replication.Builder record = topology.record().toBuilder();
+        if (request.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER) {
+            RegionRecords.beginEpoch(
+                    context,
+                    record.setFailover(next),
+                    topology.region(failover.getTo()).orElseThrow(),
+                    ChangeKind.CHANGE_KIND_PLANNED);
+        } else {
+            RegionRecords.put(context, record.setFailover(next.setEndedAt(context.time())));
+        }
+        return null;
+    }
+
+    /** Makes the region fit to write; {@code blind} as in {@link RegionContext#takeOver}. */
+    static void takeOver(CommandContext context, boolean blind) {
+        context.region().takeOver(blind);
+        // Remainders from when this region last was the primary: the leases were kept alive elsewhere since.
+        List<LeaseRow> outdated = new ArrayList<>();
+        LeaseRows.forEach(context.view(), lease -> {
+            if (lease.getRemainingMs() > 0
+                    && RegionStates.covers(context.region().row(), lease)) {
+                outdated.add(lease);
+            }
+        });
+        outdated.forEach(lease -> context.putLease(lease.toBuilder()
+                .clearRemainingMs()
+                .setGeneration(lease.getGeneration() + 1)
+                .build()));
+    }
+
+    private static @Nullable ErrorDetail invalidate(CommandContext context, InvalidateRegionRequest request) {
+        RegionRow row = context.region().row();
+        Topology own = Topology.of(context.view());
+        Topology newer = new Topology(request.getNewer());
+        if (RegionSteps.invalidates(newer, own, row.getRole(), row.getPosition())) {
+            long kept = row.getPosition().getSequence() - RegionStates.lostRecords(row);
+            context.region()
+                    .row(row.toBuilder()
+                            .setRole(RegionRole.REGION_ROLE_INVALIDATED)
+                            .setFenceSequence(Math.min(kept, own.fork(newer))));
+            RegionRecords.copy(context, request.getNewer());
+        }
+        return null;
+    }
+
+    private static @Nullable ErrorDetail rejoin(CommandContext context, RejoinRegionRequest request) {
+        RegionRow row = context.region().row();
+        if (!context.region().isReplicated()) {
+            return RegionStates.notReplicated();
+        }
+        if (row.getRole() == RegionRole.REGION_ROLE_PRIMARY) {
+            return Errors.precondition(
+                    "region " + row.getName() + " is the primary, as far as it knows",
+                    "if another was promoted, wait until the two reach each other: omnirelay mesh replication status");
+        }
+        if (row.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
+            return null;
+        }
+        long lost = RegionStates.lostRecords(row);
+        if (request.getLostRecords() != lost) {
+            return Errors.precondition(
+                    "region " + row.getName() + " has " + lost + " changes that the primary lacks, not "
+                            + request.getLostRecords(),
+                    "omnirelay mesh replication rejoin saves them to a file first");
+        }
+        context.askAs("RejoinRegion", row.getName());
+        context.region().row(CopyHandlers.backfilling(row));
+        context.event();
+        return null;
+    }
+}

@@ -1,0 +1,176 @@
+package io.meshkit.domain.replication;
+
+import static io.meshkit.domain.records.ClusterKind.CLUSTER;
+
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.PreflightCheck;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/**
+ * The checks before a promotion; a dry run and the real one make the same.
+ *
+ * @param observed the regions as the node that received the request saw them
+ */
+record Preflight(CommandContext context, Topology topology, List<RegionStatus> observed) {
+    private static final String LOOK = "omnirelay mesh replication status";
+
+    List<PreflightCheck> planned(String target, long pauseMs) {
+        RegionStatus status = status(target);
+        Failover other = topology.record().getFailover();
+        List<PreflightCheck> checks = new ArrayList<>();
+        checks.add(
+                topology.isFailingOver()
+                        ? failed(
+                                "failover",
+                                "one to " + other.getTo() + " by " + other.getRequestedBy() + " is running",
+                                "wait for its end: " + LOOK)
+                        : passed("failover", "no other is running"));
+        checks.add(descriptor(target));
+        if (!status.getReachable()) {
+            checks.add(failed(
+                    "reachable",
+                    target + " does not answer: " + status.getProblem(),
+                    "mend the link, or promote another region"));
+            return checks;
+        }
+        String trouble = status.getState().getTrouble();
+        checks.add(passed("reachable", target + " has a majority and answers"));
+        checks.add(role(target, status.getState().getRole()));
+        checks.add(
+                trouble.isEmpty()
+                        ? passed("health", target + " reports no trouble")
+                        : failed("health", trouble, "mend that first"));
+        checks.add(lag(status, pauseMs));
+        return checks;
+    }
+
+    List<PreflightCheck> forced() {
+        RegionRow row = context.region().row();
+        RegionStatus primary = status(topology.primary());
+        String loss = "the last known lag is " + lag(status(row.getName()));
+        if (!primary.hasState()) {
+            loss = "the lag is unknown: " + topology.primary() + " has not answered since this node started";
+        } else if (!primary.getReachable()) {
+            loss += "; also lost is what " + topology.primary() + " took in the "
+                    + seconds(Times.ms(primary.getSilentFor())) + " since";
+        }
+        return List.of(role(row.getName(), row.getRole()), away(primary), newest(row), passed("loss", loss));
+    }
+
+    private PreflightCheck away(RegionStatus primary) {
+        RegionState state = primary.getState();
+        if (!primary.getReachable()) {
+            return passed("primary", topology.primary() + " does not answer");
+        }
+        return state.getRole() == RegionRole.REGION_ROLE_PRIMARY
+                        && !state.getReplication().getFenced()
+                ? failed(
+                        "primary",
+                        topology.primary() + " answers and takes writes",
+                        "promote without force, which loses nothing; or fence it first: omnirelay mesh replication fence")
+                : passed("primary", topology.primary() + " takes no writes");
+    }
+
+    private PreflightCheck newest(RegionRow row) {
+        for (RegionStatus other : observed) {
+            RegionState state = other.getState();
+            Topology theirs = new Topology(state.getReplication());
+            if (theirs.epoch() > topology.epoch()
+                    && (status(theirs.primary()).getReachable() && other.getReachable())) {
+                return failed(
+                        "others",
+                        theirs.primary() + " has been promoted already, under epoch " + theirs.epoch(),
+                        "look again: " + LOOK);
+            }
+            if (other.getReachable()
+                    && state.getRole() == RegionRole.REGION_ROLE_FOLLOWER
+                    && state.getPosition().getSequence() > row.getPosition().getSequence()) {
+                return failed(
+                        "others",
+                        other.getRegion() + " has changes that " + row.getName() + " lacks",
+                        "try again when they are fetched, or promote " + other.getRegion());
+            }
+        }
+        return passed("others", "no follower that answers is ahead");
+    }
+
+    private static PreflightCheck role(String region, RegionRole role) {
+        return switch (role) {
+            case REGION_ROLE_FOLLOWER -> passed("role", region + " is a follower");
+            case REGION_ROLE_BACKFILLING ->
+                failed("role", region + " is still copying the records", "wait until it is a follower: " + LOOK);
+            case REGION_ROLE_INVALIDATED ->
+                failed("role", region + " is invalidated", "omnirelay mesh replication rejoin " + region);
+            case REGION_ROLE_PRIMARY, REGION_ROLE_UNSPECIFIED, UNRECOGNIZED ->
+                failed("role", region + " is no follower", "look again: " + LOOK);
+        };
+    }
+
+    private PreflightCheck descriptor(String target) {
+        ClusterState state = cluster(target).getState();
+        return state == ClusterState.CLUSTER_STATE_DRAINING || state == ClusterState.CLUSTER_STATE_MAINTENANCE
+                ? failed(
+                        "descriptor",
+                        "cluster " + target + " is draining or in maintenance",
+                        "make it passive first: omnirelay mesh clusters update")
+                : passed("descriptor", "cluster " + target + " is in service");
+    }
+
+    private PreflightCheck lag(RegionStatus target, long pauseMs) {
+        long maxMs = Stream.of(topology.primary(), target.getRegion())
+                .mapToLong(id -> Times.ms(cluster(id).getFailoverPolicy().getMaxLag()))
+                .filter(ms -> ms > 0)
+                .reduce(pauseMs, Math::min);
+        String found = target.getRegion() + " is behind by " + lag(target) + " of " + seconds(maxMs) + " allowed";
+        return Times.ms(target.getLag()) <= maxMs
+                ? passed("lag", found)
+                : failed(
+                        "lag",
+                        found,
+                        "wait until it has caught up; the limit is the longest pause, or the max lag of the clusters' failover policies");
+    }
+
+    private Cluster cluster(String id) {
+        return Objects.requireNonNullElse(CLUSTER.get(context.view(), CLUSTER.ref(id)), Cluster.getDefaultInstance());
+    }
+
+    private RegionStatus status(String region) {
+        return RegionSteps.find(observed, region);
+    }
+
+    private static String lag(RegionStatus status) {
+        return status.getLagRecords() + " records, " + seconds(Times.ms(status.getLag()));
+    }
+
+    private static String seconds(long ms) {
+        return ms / 1000 + "." + ms % 1000 / 100 + " s";
+    }
+
+    private static PreflightCheck passed(String name, String found) {
+        return PreflightCheck.newBuilder()
+                .setName(name)
+                .setPassed(true)
+                .setFound(found)
+                .build();
+    }
+
+    private static PreflightCheck failed(String name, String found, String hint) {
+        return PreflightCheck.newBuilder()
+                .setName(name)
+                .setFound(found)
+                .setHint(hint)
+                .build();
+    }
+}

@@ -1,0 +1,153 @@
+package io.meshkit.domain.replication;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.v1.ChangeKind;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.MeshCounters;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PreflightCheck;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationMutationResponse;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Begins a planned failover at the primary, or makes this region the primary by force. */
+final class PromoteHandler implements CommandHandler<PromoteRegionRequest> {
+    private static final long PAUSE_MS_DEFAULT = 5_000;
+    private static final long PAUSE_MS_MIN = 1_000;
+    private static final long PAUSE_MS_MAX = 300_000;
+
+    @Override
+    public PromoteRegionRequest requestPrototype() {
+        return PromoteRegionRequest.getDefaultInstance();
+    }
+
+    @Override
+    public Message responsePrototype() {
+        return ReplicationMutationResponse.getDefaultInstance();
+    }
+
+    @Override
+    public PromoteRegionRequest identity(PromoteRegionRequest request) {
+        return request.toBuilder().clearObserved().build();
+    }
+
+    @Override
+    public void check(PromoteRegionRequest request, Check check) {
+        check.id("region", request.getRegion())
+                .requireReason(request.getOptions())
+                .requireTicket(request.getOptions())
+                .epoch("expectedFailoverEpoch", request.getExpectedFailoverEpoch());
+        if (request.hasPauseMax()) {
+            check.duration("pauseMax", request.getPauseMax(), PAUSE_MS_MIN, PAUSE_MS_MAX);
+        }
+    }
+
+    @Override
+    public Reply decide(CommandContext context, PromoteRegionRequest request) {
+        context.region().exempt();
+        Topology topology = Topology.of(context.view());
+        ErrorDetail refused = refusal(context, topology, request);
+        if (refused != null) {
+            return new Reply.Rejected(refused);
+        }
+        if (topology.primary().equals(request.getRegion())) {
+            return RegionVerb.accepted(context, List.of());
+        }
+        context.askAs("PromoteCluster", request.getRegion());
+        context.askAs("DemoteCluster", topology.primary());
+        long pauseMs = request.hasPauseMax() ? Times.ms(request.getPauseMax()) : PAUSE_MS_DEFAULT;
+        // An approval can be given in advance: the checks are made when it is used.
+        boolean isForApproval = request.getOptions().getRequestApproval() || request.getObservedCount() == 0;
+        if (isForApproval) {
+            return RegionVerb.accepted(context, List.of());
+        }
+        Preflight preflight = new Preflight(context, topology, request.getObservedList());
+        List<PreflightCheck> checks =
+                request.getForce() ? preflight.forced() : preflight.planned(request.getRegion(), pauseMs);
+        Optional<PreflightCheck> failed =
+                checks.stream().filter(check -> !check.getPassed()).findFirst();
+        if (failed.isEmpty()) {
+            promote(context, topology, request, pauseMs);
+        } else if (!request.getOptions().getDryRun()) {
+            return new Reply.Rejected(Errors.precondition(
+                    "region " + request.getRegion() + " cannot be promoted: "
+                            + failed.get().getFound(),
+                    failed.get().getHint()));
+        }
+        return RegionVerb.accepted(context, checks);
+    }
+
+    private static @Nullable ErrorDetail refusal(
+            CommandContext context, Topology topology, PromoteRegionRequest request) {
+        RegionRow row = context.region().row();
+        if (!context.region().isReplicated()) {
+            return RegionStates.notReplicated();
+        }
+        if (!request.getForce() && row.getRole() != RegionRole.REGION_ROLE_PRIMARY) {
+            return topology.redirect(row.getName());
+        }
+        if (topology.region(request.getRegion()).isEmpty()) {
+            return RegionVerb.unknownRegion(topology, request.getRegion());
+        }
+        if (request.getForce() && !row.getName().equals(request.getRegion())) {
+            return Errors.precondition(
+                    "this is region " + row.getName() + ", and a region can only promote itself by force",
+                    "ask a node of " + request.getRegion());
+        }
+        long expected = request.getExpectedFailoverEpoch();
+        return expected == 0 || expected == context.failoverEpoch()
+                ? RegionVerb.mismatch(context)
+                : Errors.staleFence("the mesh's failover epoch", expected, context.failoverEpoch());
+    }
+
+    private static void promote(CommandContext context, Topology topology, PromoteRegionRequest request, long pauseMs) {
+        MutationOptions options = request.getOptions();
+        Failover.Builder failover = Failover.newBuilder()
+                .setId(options.getRequestId())
+                .setFrom(topology.primary())
+                .setTo(request.getRegion())
+                .setForced(request.getForce())
+                .setRequestedBy(context.principal())
+                .setReason(options.getReason())
+                .setChangeTicket(options.getChangeTicket())
+                .setStartedAt(context.time());
+        Replication.Builder record = topology.record().toBuilder();
+        if (request.getForce()) {
+            FailoverHandlers.takeOver(context, true);
+            // Above every epoch that was heard of, or this region would be invalidated at once.
+            request.getObservedList()
+                    .forEach(other -> context.region()
+                            .raise(MeshCounters.newBuilder()
+                                    .setFailoverEpoch(
+                                            new Topology(other.getState().getReplication()).epoch())
+                                    .build()));
+            context.region().row(context.region().row().toBuilder().setRole(RegionRole.REGION_ROLE_PRIMARY));
+            record.clearFenced()
+                    .setFailover(
+                            failover.setStep(FailoverStep.FAILOVER_STEP_DONE).setEndedAt(context.time()));
+            RegionRecords.beginEpoch(
+                    context,
+                    record,
+                    topology.region(request.getRegion()).orElseThrow(),
+                    ChangeKind.CHANGE_KIND_EMERGENCY);
+        } else {
+            failover.setStep(FailoverStep.FAILOVER_STEP_WRITES_STOPPED)
+                    .setAbortAt(Times.timestamp(context.timeMs() + pauseMs));
+            RegionRecords.put(context, record.setFailover(failover));
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.meshkit.domain.replication;
+
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.v1.NodeAddress;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.Replication;
+import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** Errors in what a request says about regions, whatever the state. */
+final class RegionChecks {
+    private static final int NAME_MAX = 63;
+    private static final int PORT_MAX = 65_535;
+    /** Counters from a request must leave room to count on. */
+    private static final long NUMBER_MAX = 1L << 50;
+
+    private RegionChecks() {}
+
+    static void region(String field, Region region, Check check) {
+        check.id(field + ".name", region.getName())
+                .text(field + ".name", region.getName(), NAME_MAX)
+                .id(field + ".quorumId", region.getQuorumId())
+                .text(field + ".principal", region.getPrincipal(), DomainLimits.SPIFFE_ID_MAX)
+                .that(
+                        region.getPrincipal().startsWith("spiffe://"),
+                        field + ".principal",
+                        "region " + region.getName() + " has no SPIFFE id by which it calls the others",
+                        "set replication.certificate, .key and .ca on each of its nodes")
+                .that(
+                        region.getNodesCount() > 0 && isDistinct(region.getNodesList(), NodeAddress::getNode),
+                        field + ".nodes",
+                        "there is no node, or one is named twice",
+                        "name each of the quorum's nodes once")
+                .each(
+                        field + ".nodes",
+                        region.getNodesCount(),
+                        i -> node(field + ".nodes[" + i + "]", region.getNodes(i), check));
+    }
+
+    private static void node(String field, NodeAddress node, Check check) {
+        check.id(field + ".node", node.getNode())
+                .required(field + ".host", node.getHost(), "a name or address by which the other regions reach it")
+                .text(field + ".host", node.getHost())
+                .number(field + ".httpsPort", node.getHttpsPort(), 0, PORT_MAX)
+                .number(field + ".grpcPort", node.getGrpcPort(), 1, PORT_MAX);
+    }
+
+    static void replication(String field, Replication record, Check check) {
+        Topology topology = new Topology(record);
+        check.that(
+                        topology.epoch() > 0
+                                && topology.region(topology.primary()).isPresent()
+                                && isDistinct(record.getRegionsList(), Region::getName),
+                        field,
+                        "it is no replication record",
+                        "pass the one that the primary answered to AddRegion")
+                .each(field + ".regions", record.getRegionsCount(), i -> {
+                    String at = field + ".regions[" + i + "]";
+                    region(at, record.getRegions(i), check);
+                    check.number(at + ".number", record.getRegions(i).getNumber(), 1, Topology.STRIDE - 1)
+                            .atMost(NUMBER_MAX, record.getRegions(i).getGrantsAbove(), at + ".grantsAbove", "grants");
+                });
+        ReplicatedScope.check(field + ".scope", record.getScope(), check);
+    }
+
+    private static <T> boolean isDistinct(List<T> all, Function<T, String> name) {
+        return new TreeSet<>(all.stream().map(name).toList()).size() == all.size();
+    }
+}

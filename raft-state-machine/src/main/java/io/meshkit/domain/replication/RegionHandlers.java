@@ -1,0 +1,257 @@
+package io.meshkit.domain.replication;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Tokens;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.ReplicationKind;
+import io.meshkit.storage.Keys;
+import io.meshkit.v1.AddRegionRequest;
+import io.meshkit.v1.ChangeKind;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.FollowPrimaryRequest;
+import io.meshkit.v1.LeaveReplicationRequest;
+import io.meshkit.v1.MeshCounters;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RemoveRegionRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationScope;
+import io.meshkit.v1.StartReplicationRequest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** The verbs by which quorums become regions, and stop being so. */
+public final class RegionHandlers {
+    private RegionHandlers() {}
+
+    public static List<CommandHandler<?>> all() {
+        return List.of(
+                new RegionVerb<>(
+                        StartReplicationRequest.getDefaultInstance(),
+                        (request, check) -> {
+                            RegionChecks.region("region", request.getRegion(), check);
+                            ReplicatedScope.check("scope", request.getScope(), check);
+                        },
+                        RegionHandlers::start),
+                new RegionVerb<>(
+                        AddRegionRequest.getDefaultInstance(),
+                        (request, check) -> RegionChecks.region("region", request.getRegion(), check),
+                        RegionHandlers::add),
+                new RegionVerb<>(
+                        RemoveRegionRequest.getDefaultInstance(),
+                        (request, check) -> check.id("region", request.getRegion()),
+                        RegionHandlers::remove),
+                new RegionVerb<>(
+                        FollowPrimaryRequest.getDefaultInstance(),
+                        (request, check) -> RegionChecks.replication("replication", request.getReplication(), check),
+                        RegionHandlers::follow),
+                RegionVerb.unchecked(
+                        LeaveReplicationRequest.getDefaultInstance(), (context, request) -> leave(context)));
+    }
+
+    private static @Nullable ErrorDetail start(CommandContext context, StartReplicationRequest request) {
+        Region region =
+                request.getRegion().toBuilder().setNumber(1).clearGrantsAbove().build();
+        RegionRow row = context.region().row();
+        if (context.region().isReplicated()) {
+            return row.getName().equals(region.getName()) && row.getScope().equals(request.getScope())
+                    ? null
+                    : takesPart(context);
+        }
+        if (!Tokens.hasKey(context.view(), region.getQuorumId())) {
+            return Errors.invalid(
+                    "region.quorumId",
+                    region.getQuorumId() + " is not the id of this quorum",
+                    "omnirelay quorum status shows it");
+        }
+        context.askAs("GrantAccess", "");
+        context.askAs("PromoteCluster", region.getName());
+        RegionRecords.keepOwnBindings(context, request.getScope());
+        context.region()
+                .row(row(region, request.getScope())
+                        .setRole(RegionRole.REGION_ROLE_PRIMARY)
+                        .setBaseRevision(context.nextRevision()));
+        RegionRecords.bind(context, region);
+        RegionRecords.beginEpoch(
+                context,
+                Replication.newBuilder()
+                        .setId(region.getQuorumId() + "." + context.nextRevision())
+                        .setScope(request.getScope())
+                        .addRegions(region),
+                region,
+                ChangeKind.CHANGE_KIND_PLANNED);
+        return null;
+    }
+
+    private static @Nullable ErrorDetail add(CommandContext context, AddRegionRequest request) {
+        ErrorDetail refused = RegionVerb.unlessPrimary(context);
+        if (refused != null) {
+            return refused;
+        }
+        Topology topology = Topology.of(context.view());
+        Region asked = request.getRegion();
+        for (Region known : topology.record().getRegionsList()) {
+            if (known.getName().equals(asked.getName()) != known.getQuorumId().equals(asked.getQuorumId())) {
+                return Errors.of(
+                        ErrorCode.ALREADY_EXISTS,
+                        "quorum " + known.getQuorumId() + " is region " + known.getName() + " already",
+                        "a quorum takes part once, under one name: choose another, or remove that region first");
+            }
+        }
+        List<Region> regions = new ArrayList<>(others(topology, asked.getName()));
+        Region given = topology.region(asked.getName())
+                .orElseGet(() -> Region.newBuilder()
+                        .setNumber(freeNumber(regions))
+                        .setGrantsAbove(context.region().meshCounters().getGrant())
+                        .build());
+        if (given.getNumber() == Topology.STRIDE) {
+            return Errors.of(
+                    ErrorCode.LIMIT_EXCEEDED, "there are " + regions.size() + " regions already", "remove one first");
+        }
+        regions.add(asked.toBuilder()
+                .setNumber(given.getNumber())
+                .setGrantsAbove(given.getGrantsAbove())
+                .build());
+        regions.sort(Comparator.comparing(Region::getName));
+        context.askAs("GrantAccess", "");
+        RegionRecords.bind(context, asked);
+        RegionRecords.describe(context, asked);
+        RegionRecords.put(context, topology.record().toBuilder().clearRegions().addAllRegions(regions));
+        return null;
+    }
+
+    private static int freeNumber(List<Region> regions) {
+        List<Integer> taken = regions.stream().map(Region::getNumber).toList();
+        int number = 1;
+        while (taken.contains(number)) {
+            number++;
+        }
+        return number;
+    }
+
+    private static @Nullable ErrorDetail remove(CommandContext context, RemoveRegionRequest request) {
+        ErrorDetail refused = RegionVerb.unlessPrimary(context);
+        if (refused != null) {
+            return refused;
+        }
+        Topology topology = Topology.of(context.view());
+        Optional<Region> region = topology.region(request.getRegion());
+        if (region.isEmpty()) {
+            return RegionVerb.unknownRegion(topology, request.getRegion());
+        }
+        if (topology.primary().equals(request.getRegion())) {
+            return Errors.precondition("region " + request.getRegion() + " is the primary", "promote another first");
+        }
+        RegionRecords.unbind(context, region.get());
+        RegionRecords.put(
+                context,
+                topology.record().toBuilder().clearRegions().addAllRegions(others(topology, request.getRegion())));
+        return null;
+    }
+
+    private static @Nullable ErrorDetail follow(CommandContext context, FollowPrimaryRequest request) {
+        Replication record = request.getReplication();
+        Region self = record.getRegionsList().stream()
+                .filter(region -> Tokens.hasKey(context.view(), region.getQuorumId()))
+                .findFirst()
+                .orElse(null);
+        if (self == null) {
+            return Errors.precondition(
+                    "this quorum is none of the regions",
+                    "add it at the primary first: omnirelay mesh replication add");
+        }
+        RegionRow row = context.region().row();
+        if (context.region().isReplicated()) {
+            boolean isSame = Topology.of(context.view()).record().getId().equals(record.getId())
+                    && row.getName().equals(self.getName())
+                    && row.getNumber() == self.getNumber();
+            return isSame ? null : takesPart(context);
+        }
+        if (new Topology(record).primary().equals(self.getName())) {
+            return Errors.precondition(
+                    "this quorum would follow itself", "to make it a primary: omnirelay mesh replication start");
+        }
+        ErrorDetail refused = makeRoom(context, record.getScope(), request.getReplace());
+        if (refused != null) {
+            return refused;
+        }
+        // Like a restore it replaces all records, rights and policies included.
+        context.askAs("Restore", "");
+        context.askAs("GrantAccess", "");
+        context.region().row(row(self, record.getScope()).setRole(RegionRole.REGION_ROLE_BACKFILLING));
+        context.region()
+                .raise(MeshCounters.newBuilder().setGrant(self.getGrantsAbove()).build());
+        record.getRegionsList().forEach(region -> RegionRecords.bind(context, region));
+        RegionRecords.copy(context, record);
+        return null;
+    }
+
+    /** Sets the quorum's own bindings aside; says why the primary's records cannot take the place of the others. */
+    private static @Nullable ErrorDetail makeRoom(CommandContext context, ReplicationScope scope, boolean replace) {
+        if (context.leases() > 0 && ReplicatedScope.hasLeases(scope)) {
+            return Errors.precondition(
+                    "this quorum holds " + context.leases() + " leases, whose ids the primary may use, too",
+                    "stop its peers, leaders and workers, or point them at the primary; then wait until their leases have ended");
+        }
+        if (!RegionRecords.keepOwnBindings(context, scope)) {
+            return Errors.precondition(
+                    "the primary's bindings would replace those of all administrators here",
+                    "first bind mesh.admin under an id that begins with " + ReplicatedScope.LOCAL_BINDING);
+        }
+        try (ScopeCursor records = new ScopeCursor(context.view(), scope, Keys.EMPTY)) {
+            return replace || !records.next()
+                    ? null
+                    : Errors.precondition(
+                            "this quorum holds records that the primary's would replace, such as " + records.name(),
+                            "save them (omnirelay mesh export), then allow it with --replace");
+        }
+    }
+
+    private static @Nullable ErrorDetail leave(CommandContext context) {
+        if (!context.region().isReplicated()) {
+            return null;
+        }
+        RegionRow row = context.region().row();
+        Replication record = Topology.of(context.view()).record();
+        if (row.getRole() != RegionRole.REGION_ROLE_PRIMARY) {
+            // It takes writes from now on, as after a forced promotion.
+            context.askAs("PromoteCluster", row.getName());
+            FailoverHandlers.takeOver(context, true);
+        } else if (record.getRegionsCount() > 1) {
+            return Errors.precondition(
+                    "other regions follow " + row.getName(), "promote one of them, or remove them all first");
+        }
+        context.region().row(RegionRow.newBuilder());
+        record.getRegionsList().forEach(region -> RegionRecords.unbind(context, region));
+        context.remove(ReplicationKind.REPLICATION.ref(), record);
+        return null;
+    }
+
+    private static RegionRow.Builder row(Region region, ReplicationScope scope) {
+        return RegionRow.newBuilder()
+                .setName(region.getName())
+                .setNumber(region.getNumber())
+                .setScope(scope);
+    }
+
+    private static List<Region> others(Topology topology, String name) {
+        return topology.record().getRegionsList().stream()
+                .filter(region -> !region.getName().equals(name))
+                .toList();
+    }
+
+    private static ErrorDetail takesPart(CommandContext context) {
+        return Errors.precondition(
+                "this quorum is region " + context.region().row().getName() + " already, with "
+                        + Topology.of(context.view()).primary() + " as its primary",
+                "a quorum takes part in one replication, so that changes cannot go round in a loop: omnirelay mesh replication leave");
+    }
+}

@@ -1,0 +1,162 @@
+package io.meshkit.domain.replication;
+
+import static io.meshkit.domain.records.BindingKind.BINDING;
+import static io.meshkit.domain.records.ClusterKind.CLUSTER;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.ReplicationKind;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.ChangeKind;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.FailoverEpoch;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationScope;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Writes the records that describe the regions: the replication record, and a cluster and a binding for each. */
+final class RegionRecords {
+    private RegionRecords() {}
+
+    /** Stages the replication record, as the command's last change. */
+    static void put(CommandContext context, Replication.Builder next) {
+        Replication record = next.build();
+        put(context, ReplicationKind.REPLICATION, record);
+        context.region().adopt(new Topology(record));
+    }
+
+    /** Stages another region's replication record as it is. */
+    static void copy(CommandContext context, Replication record) {
+        RecordRef<Replication> ref = ReplicationKind.REPLICATION.ref();
+        context.copy(ref, ref.kind().get(context.view(), ref), record);
+        context.region().adopt(new Topology(record));
+    }
+
+    /** Lets the region's nodes read this one. */
+    static void bind(CommandContext context, Region region) {
+        put(
+                context,
+                BINDING,
+                Binding.newBuilder()
+                        .setId(ReplicatedScope.REGION_BINDING + region.getName())
+                        .setPrincipal(region.getPrincipal())
+                        .setRole("mesh.read")
+                        .build());
+    }
+
+    static void unbind(CommandContext context, Region region) {
+        RecordRef<Binding> ref = BINDING.ref(ReplicatedScope.REGION_BINDING + region.getName());
+        Binding binding = BINDING.get(context.view(), ref);
+        if (binding != null) {
+            context.remove(ref, binding);
+        }
+    }
+
+    /** Gives the region a descriptor if it has none. */
+    static void describe(CommandContext context, Region region) {
+        put(context, CLUSTER, descriptor(context, region).build());
+    }
+
+    /** Begins an epoch of the region, and routes to its cluster instead of the former primary's. */
+    static void beginEpoch(CommandContext context, Replication.Builder record, Region primary, ChangeKind kind) {
+        // A forced epoch leaves room for a planned one that this region has not heard of.
+        long last = context.failoverEpoch() + (kind == ChangeKind.CHANGE_KIND_EMERGENCY ? Topology.STRIDE : 0);
+        long epoch = Topology.next(last, primary.getNumber());
+        context.failoverEpoch(epoch);
+        Cluster former = CLUSTER.get(context.view(), CLUSTER.ref(new Topology(record.build()).primary()));
+        if (former != null && former.getState() == ClusterState.CLUSTER_STATE_ACTIVE) {
+            put(
+                    context,
+                    CLUSTER,
+                    former.toBuilder()
+                            .setState(ClusterState.CLUSTER_STATE_PASSIVE)
+                            .setChangeKind(kind)
+                            .build());
+        }
+        put(
+                context,
+                CLUSTER,
+                descriptor(context, primary)
+                        .setState(ClusterState.CLUSTER_STATE_ACTIVE)
+                        .setChangeKind(kind)
+                        .setFailoverEpoch(epoch)
+                        .build());
+        if (record.getEpochsCount() >= DomainLimits.EPOCHS_KEPT) {
+            record.removeEpochs(0);
+        }
+        put(
+                context,
+                record.addEpochs(FailoverEpoch.newBuilder()
+                        .setEpoch(epoch)
+                        .setRegion(primary.getName())
+                        .setAfterSequence(context.region().row().getPosition().getSequence())));
+    }
+
+    private static Cluster.Builder descriptor(CommandContext context, Region region) {
+        Cluster known = CLUSTER.get(context.view(), CLUSTER.ref(region.getName()));
+        return known != null
+                ? known.toBuilder()
+                : Cluster.newBuilder()
+                        .setId(region.getName())
+                        .setRegion(region.getName())
+                        .setState(ClusterState.CLUSTER_STATE_PASSIVE)
+                        .addOwners(context.principal());
+    }
+
+    /**
+     * Renames the bindings that came from this quorum's access file, so that they stay its own.
+     *
+     * @return whether an administrator's binding stays, whatever other regions hold
+     */
+    static boolean keepOwnBindings(CommandContext context, ReplicationScope scope) {
+        if (!ReplicatedScope.covers(scope, BINDING, "") || context.accessRevision() == 0) {
+            return true;
+        }
+        List<Binding> all = new ArrayList<>();
+        byte[] prefix = {(byte) BINDING.tag()};
+        try (Cursor cursor = context.view().scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
+            while (cursor.next()) {
+                all.add(Bytes.parse(Binding.parser(), cursor.value()));
+            }
+        }
+        boolean administered = false;
+        for (Binding binding : all) {
+            boolean isOwn = binding.getId().startsWith(ReplicatedScope.LOCAL_BINDING);
+            if (!isOwn && Caller.isReserved(binding.getMeta().getUpdatedBy())) {
+                context.remove(BINDING.refOf(binding), binding);
+                put(
+                        context,
+                        BINDING,
+                        binding.toBuilder()
+                                .setId(ReplicatedScope.LOCAL_BINDING + binding.getId())
+                                .build());
+                isOwn = true;
+            }
+            administered |= isOwn && binding.getRole().equals("mesh.admin");
+        }
+        return administered;
+    }
+
+    private static <T extends Message> void put(CommandContext context, RecordKind<T> kind, T record) {
+        RecordRef<T> ref = kind.refOf(record);
+        T current = kind.get(context.view(), ref);
+        if (current == null) {
+            context.create(ref, record);
+        } else if (!kind.sameContent(current, record)) {
+            context.change(ref, current, record);
+        }
+    }
+}

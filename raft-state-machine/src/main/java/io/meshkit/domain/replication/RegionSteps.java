@@ -1,0 +1,105 @@
+package io.meshkit.domain.replication;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.v1.AdvanceFailoverRequest;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.InvalidateRegionRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.ReplicationPosition;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a region's leader does next, from its own state and what the others have said. Each step is decided again when it
+ * is applied, so outdated reports and changes of leader do no harm. Pure.
+ */
+public final class RegionSteps {
+    private RegionSteps() {}
+
+    /**
+     * The command to propose, or null.
+     *
+     * @param newest the record with the highest epoch that any region has shown
+     */
+    public static @Nullable Message next(RegionState own, Topology newest, List<RegionStatus> others, long nowMs) {
+        Topology topology = new Topology(own.getReplication());
+        if (invalidates(newest, topology, own.getRole(), own.getPosition())) {
+            return InvalidateRegionRequest.newBuilder()
+                    .setOptions(MutationOptions.newBuilder()
+                            .setReason(newest.primary() + " is the primary since epoch " + newest.epoch()))
+                    .setNewer(newest.record())
+                    .build();
+        }
+        if (own.getRole() != RegionRole.REGION_ROLE_PRIMARY || !topology.isFailingOver()) {
+            return null;
+        }
+        Failover failover = own.getReplication().getFailover();
+        AdvanceFailoverRequest.Builder advance = AdvanceFailoverRequest.newBuilder()
+                .setFailoverId(failover.getId())
+                .setOptions(MutationOptions.newBuilder()
+                        .setReason(failover.getReason())
+                        .setChangeTicket(failover.getChangeTicket()));
+        if (failover.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER) {
+            return advance.setStep(FailoverStep.FAILOVER_STEP_DONE).build();
+        }
+        RegionStatus target = find(others, failover.getTo());
+        if (target.getReachable()
+                && target.getState().getRole() == RegionRole.REGION_ROLE_FOLLOWER
+                && target.getState().getPosition().equals(own.getPosition())) {
+            return advance.setStep(FailoverStep.FAILOVER_STEP_HANDED_OVER)
+                    .setTargetPosition(target.getState().getPosition())
+                    .build();
+        }
+        return nowMs < Times.unixMs(failover.getAbortAt())
+                ? null
+                : advance.setStep(FailoverStep.FAILOVER_STEP_ABORTED).build();
+    }
+
+    /** A primary yields to any newer epoch; a follower only if it has changes that the epoch has lost. */
+    static boolean invalidates(Topology newer, Topology own, RegionRole role, ReplicationPosition position) {
+        return newer.epoch() > own.epoch()
+                && newer.record().getId().equals(own.record().getId())
+                && switch (role) {
+                    case REGION_ROLE_PRIMARY, REGION_ROLE_INVALIDATED -> true;
+                    case REGION_ROLE_FOLLOWER -> !newer.holds(position);
+                    case REGION_ROLE_BACKFILLING, REGION_ROLE_UNSPECIFIED, UNRECOGNIZED -> false;
+                };
+    }
+
+    /** The region to copy from: the primary, or while that is away the follower that is furthest ahead. */
+    public static Optional<String> source(RegionState own, Topology newest, List<RegionStatus> others) {
+        if (own.getRole() != RegionRole.REGION_ROLE_FOLLOWER && own.getRole() != RegionRole.REGION_ROLE_BACKFILLING) {
+            return Optional.empty();
+        }
+        return others.stream()
+                .filter(RegionStatus::getReachable)
+                .map(RegionStatus::getState)
+                .filter(state -> RegionStates.isComplete(state.getRole())
+                        && state.getPosition().getEpoch() >= newest.epoch())
+                .filter(state -> isPrimary(state)
+                        || state.getPosition().getSequence() > own.getPosition().getSequence())
+                .max(Comparator.comparing(RegionSteps::isPrimary)
+                        .thenComparingLong(state -> state.getPosition().getSequence()))
+                .map(RegionState::getRegion);
+    }
+
+    /** The status of that region; an empty one if it is missing. */
+    public static RegionStatus find(List<RegionStatus> all, String region) {
+        return all.stream()
+                .filter(status -> status.getRegion().equals(region))
+                .findFirst()
+                .orElse(RegionStatus.getDefaultInstance());
+    }
+
+    private static boolean isPrimary(RegionState state) {
+        return state.getRole() == RegionRole.REGION_ROLE_PRIMARY;
+    }
+}

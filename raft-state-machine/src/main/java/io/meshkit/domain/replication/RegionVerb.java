@@ -1,0 +1,83 @@
+package io.meshkit.domain.replication;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.Etags;
+import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.ReplicationKind;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.PreflightCheck;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.ReplicationMutationResponse;
+import java.util.List;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** A command of replication. It checks the region's role itself, and answers with the replication record. */
+record RegionVerb<Q extends Message>(Q requestPrototype, BiConsumer<Q, Check> checks, Effect<Q> effect)
+        implements CommandHandler<Q> {
+    interface Effect<Q> {
+        /** Stages the changes, or says why not. */
+        @Nullable
+        ErrorDetail apply(CommandContext context, Q request);
+    }
+
+    static <Q extends Message> RegionVerb<Q> unchecked(Q request, Effect<Q> effect) {
+        return new RegionVerb<>(request, (any, check) -> {}, effect);
+    }
+
+    @Override
+    public Message responsePrototype() {
+        return ReplicationMutationResponse.getDefaultInstance();
+    }
+
+    @Override
+    public void check(Q request, Check check) {
+        checks.accept(request, check);
+    }
+
+    @Override
+    public Reply decide(CommandContext context, Q request) {
+        context.region().exempt();
+        ErrorDetail refused = mismatch(context);
+        refused = refused == null ? effect.apply(context, request) : refused;
+        return refused == null ? accepted(context, List.of()) : new Reply.Rejected(refused);
+    }
+
+    /** Why the replication record does not meet the conditions of the command's options, or null. */
+    static @Nullable ErrorDetail mismatch(CommandContext context) {
+        return context.caller().isSystem() || !context.region().isReplicated()
+                ? null
+                : Etags.mismatch(
+                        ReplicationKind.REPLICATION.ref(),
+                        Topology.of(context.view()).record().getMeta(),
+                        context.options());
+    }
+
+    static Reply accepted(CommandContext context, List<PreflightCheck> checks) {
+        ReplicationMutationResponse.Builder response =
+                ReplicationMutationResponse.newBuilder().addAllChecks(checks);
+        String etag = "";
+        if (!context.caller().isSystem() && context.region().isReplicated()) {
+            response.setReplication(Topology.of(context.view()).record());
+            etag = Etags.of(response.getReplication().getMeta());
+        }
+        return new Reply.Accepted(response, etag, context.nextRevision() - 1);
+    }
+
+    /** Why the command needs another quorum than this one, which is not a primary that takes writes; or null. */
+    static @Nullable ErrorDetail unlessPrimary(CommandContext context) {
+        return context.region().isReplicated() ? context.region().refusalToWrite() : RegionStates.notReplicated();
+    }
+
+    static ErrorDetail unknownRegion(Topology topology, String name) {
+        List<String> names =
+                topology.record().getRegionsList().stream().map(Region::getName).toList();
+        return Errors.of(ErrorCode.NOT_FOUND, "there is no region " + name, "there are: " + String.join(", ", names));
+    }
+}

@@ -1,0 +1,74 @@
+package io.meshkit.domain.replication;
+
+import static io.meshkit.domain.records.BindingKind.BINDING;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.ReplicationScope;
+
+/** Goes through the records that a scope covers, in order of key. Thread: one. */
+final class ScopeCursor implements AutoCloseable {
+    private final ReplicationScope scope;
+    private final Cursor cursor;
+    private RecordKind<?> kind = RecordKinds.ALL.getFirst();
+    private byte[] key = Keys.EMPTY;
+
+    /** @param from inclusive */
+    ScopeCursor(StoreView view, ReplicationScope scope, byte[] from) {
+        this.scope = scope;
+        this.cursor = view.scan(Tables.RECORDS, from, null);
+    }
+
+    boolean next() {
+        while (cursor.next()) {
+            key = cursor.key();
+            if (kind.tag() != key[0]) {
+                kind = RecordKinds.ALL.stream()
+                        .filter(each -> each.tag() == key[0])
+                        .findFirst()
+                        .orElseThrow();
+            }
+            // Parsing a million rows for their names takes seconds, and mostly the kind decides.
+            boolean byName = kind == BINDING || scope.getNamespacesCount() > 0;
+            if (ReplicatedScope.covers(
+                    scope, kind, byName ? RecordKinds.refOf(record()).name() : "")) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    byte[] key() {
+        return key;
+    }
+
+    byte[] row() {
+        return cursor.value();
+    }
+
+    RegistryRecord record() {
+        return record(kind);
+    }
+
+    private <T extends Message> RegistryRecord record(RecordKind<T> of) {
+        return of.wrap(Bytes.parse(of.parser(), row()));
+    }
+
+    /** Kind and name, for people. */
+    String name() {
+        return kind.name() + " " + RecordKinds.refOf(record()).name();
+    }
+
+    @Override
+    public void close() {
+        cursor.close();
+    }
+}
