@@ -5,10 +5,14 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.CallTask;
+import io.meshkit.client.internal.calls.LeaseSplit;
 import io.meshkit.client.internal.calls.MethodTraits;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeRouter;
 import io.meshkit.client.internal.calls.PermitQueue;
+import io.meshkit.client.internal.calls.Reach;
+import io.meshkit.client.internal.calls.RegionScout;
+import io.meshkit.client.internal.calls.Regions;
 import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -24,6 +28,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +49,9 @@ final class Calls implements CallContext {
     private final ScheduledThreadPoolExecutor scheduler;
     private final ConcurrentMap<MethodDescriptor<?, ?>, MethodTraits> traits = new ConcurrentHashMap<>();
     private final AtomicLong learnedAtNanos = new AtomicLong(System.nanoTime() - RELEARN_NANOS);
-    private NodeRouter router = new NodeRouter(List.of());
+    private final boolean followPrimary;
+    private final RegionScout scout = new RegionScout(this);
+    private Regions regions = new Regions(new NodeRouter(List.of()), null, permits::drain);
     private volatile boolean used;
     private volatile boolean closed;
 
@@ -52,7 +59,9 @@ final class Calls implements CallContext {
             RetryPolicy retryPolicy,
             @Nullable Supplier<String> token,
             List<Consumer<CallReport>> listeners,
-            ClientObserver observer) {
+            ClientObserver observer,
+            boolean followPrimary) {
+        this.followPrimary = followPrimary;
         this.retryPolicy = retryPolicy;
         this.token = token;
         this.listeners = listeners;
@@ -64,9 +73,9 @@ final class Calls implements CallContext {
         });
     }
 
-    /** Before the first call. */
-    void to(List<NodeChannel> nodes) {
-        router = new NodeRouter(nodes);
+    /** Before the first call. @param open makes the channel to a node of another region */
+    void to(List<NodeChannel> nodes, Function<Endpoint, NodeChannel> open) {
+        regions = new Regions(new NodeRouter(nodes), followPrimary ? open : null, permits::drain);
     }
 
     /**
@@ -79,16 +88,29 @@ final class Calls implements CallContext {
         if (closed) {
             return CompletableFuture.failedFuture(new IllegalStateException("the client is closed"));
         }
-        if (router.nodes().isEmpty()) {
+        if (regions.home().nodes().isEmpty()) {
             return CompletableFuture.failedFuture(Fake.unanswered(method.getBareMethodName()));
         }
-        learnLeader(traits(method).prefersLeader(request));
-        return task(method, request, settings, own).start();
+        MethodTraits verb = traits(method);
+        learnLeader(verb.prefersLeader(request), settings.node() == null ? verb.reach() : Reach.HOME);
+        // The keeper of leases splits by itself, so that a region that is away costs only its own leases.
+        if (followPrimary
+                && !own
+                && settings.retries()
+                && LeaseSplit.ids(request).size() > 1) {
+            long endNanos = nanoTime() + settings.deadline().toNanos();
+            return LeaseSplit.call(request, part -> {
+                Duration left = Duration.ofNanos(Math.max(1, endNanos - nanoTime()));
+                return task(method, verb, part, settings.withDeadline(left), false)
+                        .start();
+            });
+        }
+        return task(method, verb, request, settings, own).start();
     }
 
     private <Q extends Message, R extends Message> CallTask<Q, R> task(
-            MethodDescriptor<Q, R> method, Q request, CallSettings settings, boolean own) {
-        return new CallTask<>(this, method, traits(method), request, settings, observer.callStarted(method, own));
+            MethodDescriptor<Q, R> method, MethodTraits verb, Q request, CallSettings settings, boolean own) {
+        return new CallTask<>(this, method, verb, request, settings, observer.callStarted(method, own));
     }
 
     private MethodTraits traits(MethodDescriptor<?, ?> method) {
@@ -99,7 +121,8 @@ final class Calls implements CallContext {
      * Asks who leads, beside the call and not before it: the first call of a client never waits for it, and a client
      * of one call never asks.
      */
-    private void learnLeader(boolean wanted) {
+    private void learnLeader(boolean wanted, Reach reach) {
+        NodeRouter router = regions.start(reach);
         boolean first = !used;
         used = true;
         if (!wanted || first || router.nodes().size() < 2) {
@@ -111,11 +134,8 @@ final class Calls implements CallContext {
         if (age < (router.leader() == null ? LEARN_NANOS : RELEARN_NANOS) || !learnedAtNanos.compareAndSet(last, now)) {
             return;
         }
-        var unused = task(
-                        QuorumServiceGrpc.getGetQuorumStatusMethod(),
-                        GetQuorumStatusRequest.getDefaultInstance(),
-                        LEARNING,
-                        true)
+        var status = QuorumServiceGrpc.getGetQuorumStatusMethod();
+        var unused = task(status, traits(status).at(reach), GetQuorumStatusRequest.getDefaultInstance(), LEARNING, true)
                 .start();
     }
 
@@ -131,8 +151,13 @@ final class Calls implements CallContext {
     }
 
     @Override
-    public NodeRouter router() {
-        return router;
+    public Regions regions() {
+        return regions;
+    }
+
+    @Override
+    public RegionScout scout() {
+        return scout;
     }
 
     @Override
@@ -180,7 +205,7 @@ final class Calls implements CallContext {
     }
 
     @Override
-    public void observe(NodeChannel node, MethodTraits traits, Message response) {
+    public void observe(NodeRouter router, NodeChannel node, MethodTraits traits, Message response) {
         if (response instanceof GetQuorumStatusResponse status) {
             router.learnLeader(status.getLeader());
         } else if (traits.info() != null && response.hasField(traits.info())) {

@@ -13,6 +13,7 @@ import io.meshkit.v1.Leadership;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.Replication;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.WatchClustersRequest;
 import io.meshkit.v1.WatchConfigRequest;
@@ -99,6 +100,11 @@ public final class Informer<T extends Message> implements AutoCloseable {
         return of(client, RecordType.REBALANCE_PLAN, request);
     }
 
+    /** As {@link #workers}; at most one record, named mesh: the regions, their epochs and the last failover. */
+    public static InformerBuilder<Replication> replication(MeshKitClient client, WatchRequest request) {
+        return of(client, RecordType.REPLICATION, request);
+    }
+
     private static <T extends Message> InformerBuilder<T> of(
             MeshKitClient client, RecordType<T> type, WatchRequest request) {
         return new InformerBuilder<>(
@@ -138,6 +144,11 @@ public final class Informer<T extends Message> implements AutoCloseable {
     /** The registry's revision that the cache shows; 0 before it is synced. It goes back only with a resync. */
     public long revision() {
         return cache.revision();
+    }
+
+    /** Grows with each change of what is held. A revision may come again in another region. */
+    long version() {
+        return cache.version();
     }
 
     /** The cache has been complete once; before that it is empty. */

@@ -117,4 +117,8 @@ public class LeadershipApi {
     String scope() {
         return scope;
     }
+
+    boolean hasFailedOver() {
+        return client.failovers() > 0;
+    }
 }

@@ -1,6 +1,8 @@
 package io.meshkit.client;
 
+import io.meshkit.v1.LeaseStatus;
 import java.time.Duration;
+import java.util.function.Predicate;
 
 /** A lease that is kept alive until it is closed or lost. Thread-safe. */
 public final class LeaseHandle implements AutoCloseable {
@@ -24,6 +26,11 @@ public final class LeaseHandle implements AutoCloseable {
     /** As {@link #isGood}, and so much longer; takes no lock. */
     boolean isGoodFor(long nanos) {
         return keeper.isGoodFor(kept, nanos);
+    }
+
+    /** It is lost if the answer to a keep-alive that is sent from now on is not so. */
+    void expect(Predicate<LeaseStatus> expected) {
+        kept.expected = expected;
     }
 
     /** For how long it is certainly alive; zero when that is over or it was lost. */

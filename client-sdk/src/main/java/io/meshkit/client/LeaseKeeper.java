@@ -1,19 +1,24 @@
 package io.meshkit.client;
 
+import io.meshkit.client.internal.calls.LeaseSplit;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Keeps all leases of a client alive: each every third of its TTL, a little earlier by chance so that clients that
@@ -52,6 +57,11 @@ final class LeaseKeeper {
         private long nextNanos;
         private long askedNanos;
         private boolean asking;
+        /** Another region holds it than the others. */
+        private boolean abroad;
+        /** What must hold of its status; read when a keep-alive is sent. */
+        volatile Predicate<LeaseStatus> expected = status -> true;
+
         private volatile boolean over;
 
         private Kept(long id, long ttlNanos, LeaseListener listener, Executor callbacks) {
@@ -136,6 +146,7 @@ final class LeaseKeeper {
         long now = nanoTime.getAsLong();
         List<Kept> lost = new ArrayList<>();
         List<Kept> due = new ArrayList<>();
+        Collection<List<Kept>> batches;
         synchronized (this) {
             boolean any = false;
             for (Kept kept : leases.values()) {
@@ -156,11 +167,12 @@ final class LeaseKeeper {
                     }
                 }
             }
+            batches = due.stream()
+                    .collect(Collectors.groupingBy(kept -> kept.abroad))
+                    .values();
         }
         lost.forEach(kept -> lost(kept, "lease " + kept.id + " was not extended within its TTL"));
-        if (!due.isEmpty()) {
-            send(due, now);
-        }
+        batches.forEach(batch -> send(batch, now));
     }
 
     /** Also while an answer is awaited that takes long: a node may wait for a leader that is gone, and another know the next. */
@@ -171,32 +183,38 @@ final class LeaseKeeper {
     private void send(List<Kept> due, long sentNanos) {
         long shortest = due.stream().mapToLong(kept -> kept.ttlNanos).min().orElseThrow();
         List<Long> ids = due.stream().map(kept -> kept.id).toList();
+        List<Predicate<LeaseStatus>> expected =
+                due.stream().map(kept -> kept.expected).toList();
         var unused = call.keepAlive(ids, Duration.ofNanos(shortest / 3)).whenComplete((response, failure) -> {
             if (failure != null || response.getLeasesCount() != due.size()) {
-                again(due);
+                again(due, LeaseSplit.ofPrimary(ids, failure));
             } else {
                 for (int i = 0; i < due.size(); i++) {
-                    answered(due.get(i), response.getLeases(i), sentNanos);
+                    answered(due.get(i), response.getLeases(i), sentNanos, expected.get(i));
                 }
             }
         });
     }
 
-    private synchronized void again(List<Kept> due) {
+    private synchronized void again(List<Kept> due, Set<Long> ofPrimary) {
         for (Kept kept : due) {
+            if (!ofPrimary.isEmpty()) {
+                kept.abroad = ofPrimary.contains(kept.id);
+            }
             kept.asking = false;
             kept.nextNanos = nanoTime.getAsLong() + RETRY_NANOS;
         }
     }
 
-    private void answered(Kept kept, LeaseStatus status, long sentNanos) {
+    private void answered(Kept kept, LeaseStatus status, long sentNanos, Predicate<LeaseStatus> expected) {
         boolean ended = status.getState() == LeaseState.LEASE_STATE_ENDED;
+        boolean over = ended || !expected.test(status);
         synchronized (this) {
             kept.asking = false;
             if (kept.over) {
                 return;
             }
-            if (ended) {
+            if (over) {
                 drop(kept);
             } else {
                 // Not less, if an earlier question is answered last.
@@ -205,8 +223,8 @@ final class LeaseKeeper {
                 kept.nextNanos = kept.goodUntilNanos - kept.ttlNanos + period(kept);
             }
         }
-        if (ended) {
-            lost(kept, "lease " + kept.id + " has ended");
+        if (over) {
+            lost(kept, "lease " + kept.id + (ended ? " has ended" : " has lost its grant in a forced failover"));
         } else {
             kept.callbacks.execute(() -> kept.listener.kept(status));
         }

@@ -30,7 +30,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A client of one quorum. Thread-safe; make one and share it.
+ * A client of one quorum, and of the regions that it replicates with. Thread-safe; make one and share it.
  *
  * <p>{@link #call} reaches any verb of the contract, also one that this version has no façade for. It retries within
  * the deadline what may be repeated, with the same request id, on whichever node
@@ -65,7 +65,7 @@ public class MeshKitClient implements AutoCloseable {
                 TransportMode.AUTO,
                 new DowngradeLog(List.of()),
                 new Callbacks(null),
-                new Calls(RetryPolicy.DEFAULT, null, List.of(), new Observers(List.of())));
+                new Calls(RetryPolicy.DEFAULT, null, List.of(), new Observers(List.of()), false));
     }
 
     private MeshKitClient(
@@ -104,10 +104,12 @@ public class MeshKitClient implements AutoCloseable {
         this(endpoints, settings, transport, downgrades, callbacks, calls);
         List<NodeChannel> nodes = new ArrayList<>();
         SharedTls tls = new SharedTls(NodeChannel.tls(security));
+        Function<Endpoint, NodeChannel> open =
+                endpoint -> NodeChannel.open(endpoint, tls, transport, sessions, downgrades, calls);
         boolean opened = false;
         try {
             for (Endpoint endpoint : endpoints) {
-                nodes.add(NodeChannel.open(endpoint, tls, transport, sessions, downgrades, calls));
+                nodes.add(open.apply(endpoint));
             }
             opened = true;
         } catch (IllegalArgumentException e) {
@@ -124,7 +126,7 @@ public class MeshKitClient implements AutoCloseable {
                 nodes.forEach(NodeChannel::close);
             }
         }
-        calls.to(nodes);
+        calls.to(nodes, open);
     }
 
     public static MeshKitClientBuilder builder() {
@@ -323,16 +325,16 @@ public class MeshKitClient implements AutoCloseable {
         return endpoints;
     }
 
-    /** The node that is believed to lead; belief may lag. */
+    /** Which of the endpoints is believed to lead; belief may lag. */
     public Optional<String> leader() {
-        return Optional.ofNullable(calls.router().leader()).map(NodeChannel::node);
+        return Optional.ofNullable(calls.regions().home().leader()).map(NodeChannel::node);
     }
 
     /** How the calls so far have travelled. */
     public TransportStats transportStats() {
         return new TransportStats(
                 transport,
-                calls.router().nodes().stream().map(NodeChannel::stats).toList(),
+                calls.regions().home().nodes().stream().map(NodeChannel::stats).toList(),
                 downgrades.recent());
     }
 
@@ -413,13 +415,23 @@ public class MeshKitClient implements AutoCloseable {
         return new QuorumApi(this);
     }
 
+    /** Regions that share records, and failover between them. */
+    public ReplicationApi replication() {
+        return new ReplicationApi(this);
+    }
+
+    /** How many changes of the primary region the client has seen. */
+    long failovers() {
+        return calls.regions().failovers();
+    }
+
     /**
      * Has calls from now on use new connections, which show the TLS files as they are then: after a certificate was
      * renewed, before the old one expires. Calls and watches that are under way stay where they are; a watch goes on by
      * a new connection when its old one ends.
      */
     public void reconnect() {
-        calls.router().nodes().forEach(NodeChannel::reconnect);
+        calls.regions().nodes().forEach(NodeChannel::reconnect);
     }
 
     /** Ends the calls under way: their futures fail. Watches are closed. Shards that are still owned are lost. */
@@ -429,7 +441,7 @@ public class MeshKitClient implements AutoCloseable {
         watches.close();
         calls.close();
         keeper.close();
-        calls.router().nodes().forEach(NodeChannel::close);
+        calls.regions().close();
         calls.permits().drain();
     }
 }

@@ -23,6 +23,7 @@ public final class MeshKitClientBuilder {
     private RetryPolicy retryPolicy = RetryPolicy.DEFAULT;
     private TransportMode transport = TransportMode.AUTO;
     private boolean sessions = true;
+    private boolean followPrimary = true;
     private final List<Consumer<DowngradeEvent>> downgradeListeners = new ArrayList<>();
     private final List<Consumer<CallReport>> callListeners = new ArrayList<>();
     private final List<ClientObserver> observers = new ArrayList<>();
@@ -93,6 +94,15 @@ public final class MeshKitClientBuilder {
         return this;
     }
 
+    /**
+     * Whether calls and watches go on in the primary region, if the quorum replicates with others. Default: true. With false
+     * the client talks to its endpoints only, and does not ask about regions.
+     */
+    public MeshKitClientBuilder followPrimary(boolean followPrimary) {
+        this.followPrimary = followPrimary;
+        return this;
+    }
+
     /** Is told of each downgrade. Thread: any; must neither block nor throw. */
     public MeshKitClientBuilder onDowngrade(Consumer<DowngradeEvent> listener) {
         downgradeListeners.add(listener);
@@ -145,6 +155,6 @@ public final class MeshKitClientBuilder {
                 sessions,
                 new DowngradeLog(downgrades),
                 new Callbacks(callbackExecutor),
-                new Calls(retryPolicy, token, List.copyOf(callListeners), observer));
+                new Calls(retryPolicy, token, List.copyOf(callListeners), observer, followPrimary));
     }
 }

@@ -124,6 +124,11 @@ final class Ownership {
         }
 
         @Override
+        public long failovers() {
+            return client.failovers();
+        }
+
+        @Override
         public Executor callbacks() {
             return client.callbacks();
         }

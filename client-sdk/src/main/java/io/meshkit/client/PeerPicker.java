@@ -27,36 +27,36 @@ public final class PeerPicker {
     private static final double ERROR_RATE_MAX = 0.5;
 
     private final Supplier<List<Peer>> peers;
-    private final LongSupplier revision;
+    private final LongSupplier version;
     private final String region;
     private final String zone;
     private volatile @Nullable Choice choice;
 
-    /** What the peers of one revision come down to. */
-    private record Choice(long revision, List<Peer> candidates) {}
+    /** What the peers of one version of the cache come down to. */
+    private record Choice(long version, List<Peer> candidates) {}
 
-    PeerPicker(Supplier<List<Peer>> peers, LongSupplier revision, String region, String zone) {
+    PeerPicker(Supplier<List<Peer>> peers, LongSupplier version, String region, String zone) {
         this.peers = peers;
-        this.revision = revision;
+        this.version = version;
         this.region = region;
         this.zone = zone;
     }
 
     /** @param peers for example those of one role */
     public static PeerPicker of(Informer<Peer> peers) {
-        return new PeerPicker(peers::list, peers::revision, "", "");
+        return new PeerPicker(peers::list, peers::version, "", "");
     }
 
     /** The same, preferring peers near by. */
     public PeerPicker near(String region, String zone) {
-        return new PeerPicker(peers, revision, region, zone);
+        return new PeerPicker(peers, version, region, zone);
     }
 
     /** Those among which is chosen now, in order of id. */
     public List<Peer> candidates() {
-        long now = revision.getAsLong();
+        long now = version.getAsLong();
         Choice known = choice;
-        if (known == null || known.revision() != now) {
+        if (known == null || known.version() != now) {
             known = new Choice(now, choose(peers.get()));
             choice = known;
         }

@@ -6,6 +6,6 @@ public enum ResyncReason {
     COMPACTED,
     /** The connection broke before the initial state was complete. */
     STATE_CUT,
-    /** The registry does not know the position it gave: the quorum was made anew or restored. */
+    /** The registry does not know the position it gave: the quorum was made anew or restored, or is another region. */
     POSITION_UNKNOWN
 }

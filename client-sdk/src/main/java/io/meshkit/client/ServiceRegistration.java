@@ -1,10 +1,12 @@
 package io.meshkit.client;
 
+import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerLease;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.RecordMeta;
 import java.time.Duration;
@@ -153,8 +155,8 @@ public final class ServiceRegistration implements AutoCloseable {
             long sentNanos = System.nanoTime();
             Peer record = put(description).getPeer();
             long id = record.getLease().getId();
-            LeaseHandle taken =
-                    client.leases().keepAlive(id, ttl, sentNanos, reason -> steps.execute(() -> lost(id, reason)));
+            LeaseHandle taken = client.leases()
+                    .keepAlive(id, ttl, sentNanos, reason -> steps.execute(() -> lost(record.getLease(), reason)));
             if (become(State.REGISTERED, taken)) {
                 listener.registered(record);
             } else {
@@ -205,25 +207,25 @@ public final class ServiceRegistration implements AutoCloseable {
                 .build();
     }
 
-    private void lost(long leaseId, String reason) {
+    private void lost(PeerLease own, String reason) {
         synchronized (this) {
-            if (state != State.REGISTERED || lease == null || lease.id() != leaseId) {
+            if (state != State.REGISTERED || lease == null || lease.id() != own.getId()) {
                 return;
             }
             state = State.REGISTERING;
         }
         listener.lost(reason);
-        recover(leaseId);
+        recover(own);
     }
 
     /** Registers again, unless the lease was lost to another process. */
-    private void recover(long leaseId) {
+    private void recover(PeerLease own) {
         if (state() != State.REGISTERING) {
             return;
         }
         try {
             Peer held = client.peers().get(peer.getId());
-            if (held.hasLease() && held.getLease().getId() != leaseId) {
+            if (held.hasLease() && isLater(held.getLease(), own)) {
                 if (become(State.REPLACED, null)) {
                     LOG.warn("peer {} is another process now: this one is not registered any more", held.getId());
                     listener.replaced(held);
@@ -233,13 +235,19 @@ public final class ServiceRegistration implements AutoCloseable {
         } catch (RegistryException e) {
             if (e.code() != ErrorCode.NOT_FOUND) {
                 listener.failed(e, false);
-                again(() -> recover(leaseId));
+                again(() -> recover(own));
                 return;
             }
         } catch (IllegalStateException e) {
             return;
         }
         register();
+    }
+
+    /** A forced failover can bring back an earlier lease, and the new primary's ids can be below the lost ones. */
+    private static boolean isLater(PeerLease other, PeerLease own) {
+        return other.getId() != own.getId()
+                && (other.getId() > own.getId() || Timestamps.compare(other.getGrantedAt(), own.getGrantedAt()) > 0);
     }
 
     private void failed(RegistryException why) {

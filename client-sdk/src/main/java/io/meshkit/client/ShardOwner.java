@@ -196,6 +196,7 @@ public final class ShardOwner implements AutoCloseable {
             return;
         }
         lease.look();
+        feed.look();
         slots.look();
         if (state == State.CLOSING) {
             lookWhetherHandedOver();

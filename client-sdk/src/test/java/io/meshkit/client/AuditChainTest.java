@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RecordMeta;
@@ -52,5 +53,17 @@ class AuditChainTest {
         assertThat(entry("a", "b", "c").getHash())
                 .isEqualTo(entry("c", "b", "a").getHash())
                 .isNotEqualTo(entry("a", "b").getHash());
+    }
+
+    @Test
+    void origin_isPartOfTheHash() {
+        AuditEntry replicated = chained(
+                AuditChain.ROOT,
+                entry("x").toBuilder().setOrigin(ChangeOrigin.newBuilder().setRegion("eu")));
+
+        assertThat(AuditChain.follows(AuditChain.ROOT, replicated)).isTrue();
+        assertThat(AuditChain.follows(
+                        AuditChain.ROOT, replicated.toBuilder().clearOrigin().build()))
+                .isFalse();
     }
 }

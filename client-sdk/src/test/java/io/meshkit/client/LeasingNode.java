@@ -70,6 +70,13 @@ final class LeasingNode implements AutoCloseable {
                 .build();
     }
 
+    /** As after a forced failover that has lost what came since. */
+    synchronized void goBackTo(Peer earlier) {
+        leases.clear();
+        leases.add(earlier.getLease().getId());
+        peers.put(earlier.getId(), earlier);
+    }
+
     /** As after a time without a quorum. */
     synchronized void endLeases() {
         leases.clear();

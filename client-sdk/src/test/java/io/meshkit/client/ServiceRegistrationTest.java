@@ -3,6 +3,7 @@ package io.meshkit.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordMeta;
@@ -129,5 +130,20 @@ class ServiceRegistrationTest {
         assertThat(registration.awaitRegistered(Duration.ofMillis(200))).isFalse();
         registration.close();
         assertThat(registration.state()).isEqualTo(ServiceRegistration.State.CLOSED);
+    }
+
+    @Test
+    void earlierRecordThatAFailoverBringsBack_isNoSuccessor() throws Exception {
+        Peer earlier = client.peers()
+                .register(peer("v1"), TTL, MutationOptions.getDefaultInstance())
+                .getPeer();
+        Told told = new Told();
+        try (ServiceRegistration registration = ServiceRegistration.start(client, peer("v2"), TTL, told)) {
+            assertThat(told.events.take()).isEqualTo("registered v2");
+            node.goBackTo(earlier);
+
+            assertThat(told.events.take()).isEqualTo("lost");
+            assertThat(told.events.take()).isEqualTo("registered v2");
+        }
     }
 }

@@ -56,7 +56,7 @@ final class ShardWatch {
     private void apply(Shard shard) {
         String name = shard.getNamespace() + "/" + shard.getShardId();
         Shard before = cache.get(name);
-        if (shard.getOwnerNodeId().equals(owner)) {
+        if (owner.isEmpty() || shard.getOwnerNodeId().equals(owner)) {
             cache.put(name, shard);
             if (before == null) {
                 handler.added(name, shard);

@@ -43,6 +43,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     boolean answersArrive = true;
     boolean letsGoAtOnce = true;
     boolean replaced;
+    long failovers;
     String refuses = "";
     /** Of each message on its way; at most so many ms. */
     int delayMsMax = 1;
@@ -162,6 +163,11 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     @Override
     public boolean isGoodFor(LeaseHandle lease, long nanos) {
         return lease.isGoodFor(nanos);
+    }
+
+    @Override
+    public long failovers() {
+        return failovers;
     }
 
     @Override

@@ -78,6 +78,10 @@ public record Problem(int status, ErrorDetail detail, String instance, String re
             number(json, "retryDelayMs", retryDelayMs());
             text(json, "leaderHint", detail.getLeaderHint());
             text(json, "field", detail.getField());
+            if (detail.hasPrimary()) {
+                json.writeFieldName("primary");
+                PrimaryJson.write(json, detail.getPrimary());
+            }
             text(json, "requestId", requestId);
             text(json, "instance", instance);
             json.writeEndObject();
@@ -115,6 +119,7 @@ public record Problem(int status, ErrorDetail detail, String instance, String re
                     case "retryDelayMs" -> detail.setRetryDelay(RegistryException.millis(json.getLongValue()));
                     case "leaderHint" -> detail.setLeaderHint(json.getText());
                     case "field" -> detail.setField(json.getText());
+                    case "primary" -> detail.setPrimary(PrimaryJson.read(json));
                     case "requestId" -> requestId = json.getText();
                     case "instance" -> instance = json.getText();
                     default -> json.skipChildren();

@@ -11,6 +11,7 @@ import io.grpc.protobuf.StatusProto;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.NodeAddress;
 import java.io.IOException;
 import java.nio.channels.ClosedChannelException;
 import java.nio.charset.StandardCharsets;
@@ -25,6 +26,16 @@ class ErrorsTest {
                 .setCurrentRevision(9)
                 .setRetryDelay(RegistryException.millis(250))
                 .setLeaderHint("n2")
+                .setPrimary(ErrorDetail.Primary.newBuilder()
+                        .setRegion("us")
+                        .setEpoch(22)
+                        .setWholeRegistry(true)
+                        .addLeaseIds(12)
+                        .addNodes(NodeAddress.newBuilder()
+                                .setNode("n1")
+                                .setHost("us.example")
+                                .setHttpsPort(1)
+                                .setGrpcPort(2)))
                 .setField("peer.id")
                 .build());
     }

@@ -49,6 +49,7 @@ final class Problems {
         properties.put("retryDelayMs", described(integer("int64"), "When to try again, if that can help."));
         properties.put("leaderHint", string("The id of the node that leads, if another one is known to."));
         properties.put("field", string("The field of the request at fault, in JSON notation."));
+        properties.put("primary", primary());
         properties.put("requestId", string("The idempotency key of the mutation."));
         Map<String, Object> instance = string("The path of the request.");
         instance.put("format", "uri-reference");
@@ -57,6 +58,32 @@ final class Problems {
         schema.put("description", "An error (RFC 9457). Members that say nothing are left out.");
         schema.put("required", List.of("type", "title", "status", "code", "applied"));
         schema.put("properties", properties);
+        return schema;
+    }
+
+    private static Map<String, Object> primary() {
+        Map<String, Object> node = JsonTree.object("node", string("Its id within the region."));
+        node.put("host", string("Its name or address."));
+        node.put("httpsPort", integer("int32"));
+        node.put("grpcPort", integer("int32"));
+        Map<String, Object> primary = JsonTree.object("region", string("Its name."));
+        primary.put("epoch", described(integer("int64"), "A greater one is newer."));
+        primary.put("nodes", composed("array", "items", composed("object", "properties", node)));
+        primary.put(
+                "wholeRegistry",
+                described(JsonTree.object("type", "boolean"), "All kinds and namespaces are replicated."));
+        primary.put(
+                "leaseIds",
+                described(
+                        composed("array", "items", integer("int64")), "Those of the request's leases that it holds."));
+        return described(
+                composed("object", "properties", primary),
+                "With `PRECONDITION_FAILED`: the region that takes this write. Send it there.");
+    }
+
+    private static Map<String, Object> composed(String type, String keyword, Map<String, Object> parts) {
+        Map<String, Object> schema = JsonTree.object("type", type);
+        schema.put(keyword, parts);
         return schema;
     }
 

@@ -9,7 +9,9 @@ import io.meshkit.client.RetryPolicy;
 /** What the calls of one client share. Thread-safe. */
 public interface CallContext {
 
-    NodeRouter router();
+    Regions regions();
+
+    RegionScout scout();
 
     /** Those who wait for a node that may be tried. */
     PermitQueue permits();
@@ -32,5 +34,5 @@ public interface CallContext {
     ClientObserver observer();
 
     /** Learns who leads from an answer. */
-    void observe(NodeChannel node, MethodTraits traits, Message response);
+    void observe(NodeRouter router, NodeChannel node, MethodTraits traits, Message response);
 }

@@ -36,12 +36,13 @@ import org.jspecify.annotations.Nullable;
  * repeated is {@link #mayRepeat}. Attempts follow one another, so that the fields need no lock: gRPC's callbacks of
  * one attempt happen before the next one starts.
  */
-public final class CallTask<Q extends Message, R extends Message> {
+public final class CallTask<Q extends Message, R extends Message> implements RegionScout.Traveller {
     private static final Metadata.Key<String> TRANSPORT =
             Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> DOWNGRADE =
             Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
     private static final String PROTOBUF = NegotiatedTransport.Encoding.PROTOBUF.label();
+    private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final CallContext context;
     private final MethodDescriptor<Q, R> method;
@@ -49,6 +50,7 @@ public final class CallTask<Q extends Message, R extends Message> {
     private final Q request;
     private final CallSettings settings;
     private final CallObserver observer;
+    private final Itinerary itinerary;
     private final long startNanos;
     private final long deadlineNanos;
     private final boolean prefersLeader;
@@ -58,15 +60,15 @@ public final class CallTask<Q extends Message, R extends Message> {
     private int attempts;
     private int rounds;
     private int faults;
-    /** An earlier attempt of this mutation may have been applied. */
-    private boolean inDoubt;
+    /** The first region in which an attempt of this mutation may have been applied. */
+    private @Nullable NodeRouter doubted;
 
     /** Of the last attempt that failed. */
     private @Nullable Failure lastFailure;
 
     private @Nullable ResponseInfo lastInfo;
 
-    private volatile @Nullable ClientCall<Q, R> current;
+    private volatile @Nullable Attempt current;
 
     public CallTask(
             CallContext context,
@@ -81,6 +83,7 @@ public final class CallTask<Q extends Message, R extends Message> {
         this.request = traits.withRequestId(request);
         this.settings = settings;
         this.observer = observer;
+        this.itinerary = new Itinerary(context, traits.reach().narrowedBy(request), settings.node());
         this.startNanos = context.nanoTime();
         this.deadlineNanos = startNanos + settings.deadline().toNanos();
         this.prefersLeader = traits.prefersLeader(request);
@@ -88,17 +91,35 @@ public final class CallTask<Q extends Message, R extends Message> {
 
     /** Starts the first attempt. Cancelling the future cancels the attempt under way. */
     public CompletableFuture<Reply<R>> start() {
+        context.scout().add(this);
         result.whenComplete((reply, failure) -> {
-            ClientCall<Q, R> call = current;
+            context.scout().remove(this);
+
             if (result.isCancelled()) {
                 observer.cancelled();
-                if (call != null) {
-                    call.cancel("cancelled by the caller", null);
-                }
+                cancel("cancelled by the caller");
             }
         });
         attempt();
         return result;
+    }
+
+    @Override
+    public boolean look(long nowNanos) {
+        boolean slow = itinerary.follows() && nowNanos - startNanos >= SLOW_NANOS;
+
+        if (slow && settings.retries() && itinerary.isAstray()) {
+            cancel("another region is the primary now");
+        }
+        return slow;
+    }
+
+    private void cancel(String why) {
+        Attempt attempt = current;
+        ClientCall<Q, R> call = attempt == null ? null : attempt.call;
+        if (call != null) {
+            call.cancel(why, null);
+        }
     }
 
     private void attempt() {
@@ -143,11 +164,18 @@ public final class CallTask<Q extends Message, R extends Message> {
         try {
             ClientCall<Q, R> call = route.channel()
                     .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(allowedNanos, TimeUnit.NANOSECONDS));
-            current = call;
-            call.start(new Attempt(permit, route), headers);
+
+            Attempt attempt = new Attempt(permit, route);
+            current = attempt;
+            call.start(attempt, headers);
             call.request(2);
             call.sendMessage(request);
             call.halfClose();
+            // Only now: a call that another thread has cancelled cannot be sent.
+            attempt.call = call;
+            if (result.isCancelled()) {
+                cancel("cancelled by the caller");
+            }
         } catch (RuntimeException e) {
             permit.end();
             broken(e);
@@ -179,32 +207,18 @@ public final class CallTask<Q extends Message, R extends Message> {
 
     /** The permission for the next attempt; null if the call waits for one, or is over. */
     private @Nullable AttemptPermit nextTurn() {
-        NodeRouter router = context.router();
-        NodeChannel only = null;
-        if (settings.node() != null) {
-            only = router.find(settings.node());
-            if (only == null) {
-                RegistryException unknown = unknownNode();
-                ended(new CallReport(method.getBareMethodName(), null, null, unknown.detail()));
-                result.completeExceptionally(unknown);
+        while (true) {
+            NodeRouter router = itinerary.next();
+            NodeChannel only = itinerary.only();
+            if (only == null && itinerary.node() != null) {
+                broken(unknownNode());
                 return null;
             }
-        }
-        while (true) {
-            AttemptPermit permit = only == null ? pick(router) : only.enter();
+            AttemptPermit permit = only == null ? router.pickAnew(prefersLeader, tried) : only.enter();
             if (permit != null || waits(router, only)) {
                 return permit;
             }
         }
-    }
-
-    private @Nullable AttemptPermit pick(NodeRouter router) {
-        AttemptPermit permit = router.pick(prefersLeader, tried);
-        if (permit == null) {
-            tried.clear();
-            permit = router.pick(prefersLeader, tried);
-        }
-        return permit;
     }
 
     /**
@@ -218,7 +232,8 @@ public final class CallTask<Q extends Message, R extends Message> {
             return true;
         }
         PermitQueue permits = context.permits();
-        Waiter waiter = permits.await(only, this::attempt, () -> !router.isClosed(only));
+        Waiter waiter =
+                permits.await(router, only, this::attempt, () -> !router.isClosed(only) || itinerary.isAstray());
         if (waiter == null) {
             return false;
         }
@@ -236,7 +251,7 @@ public final class CallTask<Q extends Message, R extends Message> {
     /** Gives up because the node is away. */
     private void giveUp(NodeChannel away) {
         Failure failure = lastFailure;
-        if (failure == null) {
+        if (failure == null || failure.detail().hasPrimary()) {
             failure = away.away();
         }
         giveUp(failure == null ? Failures.tooLate(away) : failure, lastInfo);
@@ -249,7 +264,7 @@ public final class CallTask<Q extends Message, R extends Message> {
                 "Known nodes: "
                         + String.join(
                                 ", ",
-                                context.router().nodes().stream()
+                                itinerary.router().nodes().stream()
                                         .map(NodeChannel::node)
                                         .toList()));
     }
@@ -257,7 +272,8 @@ public final class CallTask<Q extends Message, R extends Message> {
     private void succeeded(AttemptPermit permit, Route route, String encoding, R response) {
         NodeChannel node = permit.node();
         permit.answered(route);
-        context.observe(node, traits, response);
+        itinerary.accepted(node, false);
+        context.observe(itinerary.router(), node, traits, response);
         ResponseInfo info = info(node, route, encoding);
         ended(new CallReport(method.getBareMethodName(), info, response, null));
         result.complete(new Reply<>(response, info));
@@ -269,15 +285,19 @@ public final class CallTask<Q extends Message, R extends Message> {
         ErrorDetail detail = failure.detail();
         boolean doubt = failure.connected() && detail.getApplied() == Applied.APPLIED_UNKNOWN && !traits.safe();
         ResponseInfo info = info(node, route, encoding);
-        if (!settings.retries() || !mayRepeat(failure)) {
+        boolean onward = itinerary.leadsOn(node, failure)
+                && LeaseSplit.ofPrimary(LeaseSplit.ids(request), detail).isEmpty();
+        if (!settings.retries() || !(onward || mayRepeat(failure))) {
             giveUp(failure, info);
             return;
         }
-        inDoubt |= doubt;
+        if (doubt && doubted == null) {
+            doubted = itinerary.router();
+        }
         lastFailure = failure;
         lastInfo = info;
         tried.add(node);
-        long pauseNanos = pauseNanos(failure);
+        long pauseNanos = onward || itinerary.isAstray() ? itinerary.pauseNanos() : pauseNanos(failure);
         if (deadlineNanos - context.nanoTime() <= pauseNanos) {
             giveUp(failure, info);
         } else if (pauseNanos == 0) {
@@ -293,13 +313,13 @@ public final class CallTask<Q extends Message, R extends Message> {
             permit.answered(route);
         } else {
             permit.failed(route, failure);
-            context.router().notLeader(node);
+            itinerary.router().notLeader(node);
         }
         switch (failure.code()) {
-            case NO_LEADER, NO_QUORUM, LEADERSHIP_LOST -> context.router().notLeader(node);
+            case NO_LEADER, NO_QUORUM, LEADERSHIP_LOST -> itinerary.router().notLeader(node);
             default -> {}
         }
-        context.router().learnLeader(failure.detail().getLeaderHint());
+        itinerary.router().learnLeader(failure.detail().getLeaderHint());
     }
 
     /**
@@ -316,8 +336,8 @@ public final class CallTask<Q extends Message, R extends Message> {
             return false;
         }
         return code.retryable()
-                || (settings.node() == null
-                        && ++faults < context.router().nodes().size());
+                || (itinerary.node() == null
+                        && ++faults < itinerary.router().nodes().size());
     }
 
     /**
@@ -328,9 +348,9 @@ public final class CallTask<Q extends Message, R extends Message> {
         ErrorDetail detail = failure.detail();
         String hint = detail.getLeaderHint();
         boolean elsewhere = !hint.isEmpty()
-                && settings.node() == null
-                && context.router().find(hint) != null
-                && !tried.contains(context.router().find(hint));
+                && itinerary.node() == null
+                && itinerary.router().find(hint) != null
+                && !tried.contains(itinerary.router().find(hint));
         if (elsewhere) {
             return 0;
         }
@@ -338,14 +358,14 @@ public final class CallTask<Q extends Message, R extends Message> {
             return TimeUnit.SECONDS.toNanos(detail.getRetryDelay().getSeconds())
                     + detail.getRetryDelay().getNanos();
         }
-        NodeRouter router = context.router();
-        boolean roundOver = settings.node() != null || router.isRoundOver(tried);
+        NodeRouter router = itinerary.router();
+        boolean roundOver = itinerary.node() != null || router.isRoundOver(tried);
         boolean busy = ErrorCode.ofName(detail.getCode()) == ErrorCode.OVERLOADED;
         if (!roundOver && !busy) {
             return 0;
         }
         tried.clear();
-        if (!failure.connected() && router.isClosed(settings.node() == null ? null : router.find(settings.node()))) {
+        if (!failure.connected() && router.isClosed(itinerary.only())) {
             return 0;
         }
         return Backoff.nanos(context.retryPolicy(), rounds++);
@@ -353,11 +373,11 @@ public final class CallTask<Q extends Message, R extends Message> {
 
     /**
      * Ends the call. A domain's rejection settles an earlier doubt, because the outcome is kept under the request id;
-     * a refusal at a node's door, or no answer, does not.
+     * a refusal at a node's door, the word of another region, or no answer, does not.
      */
     private void giveUp(Failure failure, @Nullable ResponseInfo info) {
-        ErrorDetail detail = withEarlierReason(failure);
-        if (inDoubt && detail.getApplied() != Applied.APPLIED_UNKNOWN) {
+        ErrorDetail detail = itinerary.explained(failure, withEarlierReason(failure));
+        if (doubted != null && detail.getApplied() != Applied.APPLIED_UNKNOWN) {
             switch (failure.code()) {
                 case UNAUTHENTICATED, FORBIDDEN, LIMIT_EXCEEDED, INVALID_REQUEST ->
                     detail = detail.toBuilder()
@@ -369,7 +389,13 @@ public final class CallTask<Q extends Message, R extends Message> {
                                     "no outcome after " + attempts + " attempts; the last: " + detail.getMessage(),
                                     detail.getHint())
                             .build();
-                default -> {}
+                default -> {
+                    if (detail.hasPrimary() || !failure.fromNode() || doubted != itinerary.router()) {
+                        detail = detail.toBuilder()
+                                .setApplied(Applied.APPLIED_UNKNOWN)
+                                .build();
+                    }
+                }
             }
         } else if (traits.safe()) {
             detail = detail.toBuilder().setApplied(Applied.APPLIED_NO).build();
@@ -401,6 +427,7 @@ public final class CallTask<Q extends Message, R extends Message> {
         private final Route route;
         private String encoding = PROTOBUF;
         private @Nullable R response;
+        private volatile @Nullable ClientCall<Q, R> call;
 
         Attempt(AttemptPermit permit, Route route) {
             this.permit = permit;

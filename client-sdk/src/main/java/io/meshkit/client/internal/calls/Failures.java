@@ -37,6 +37,10 @@ public final class Failures {
         public ErrorCode code() {
             return ErrorCode.ofName(detail.getCode());
         }
+
+        boolean isAboutCredential() {
+            return code() == ErrorCode.UNAUTHENTICATED || code() == ErrorCode.FORBIDDEN;
+        }
     }
 
     static Failure of(Status status, @Nullable Metadata trailers, NodeChannel node) {

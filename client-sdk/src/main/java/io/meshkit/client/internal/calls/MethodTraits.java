@@ -16,10 +16,11 @@ import io.meshkit.v1.ReadOptions;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the contract says about one verb, read once from its descriptor: the core knows no verb by name.
+ * What the contract says about one verb, read once from its descriptor.
  *
  * @param kind    read, mutation or node verb
  * @param safe    changes nothing, so that repeating it is harmless
+ * @param reach   in which region it starts
  * @param options the request's MutationOptions, or null
  * @param read    the request's ReadOptions, or null
  * @param info    the response's ReadInfo, or null
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 public record MethodTraits(
         VerbKind kind,
         boolean safe,
+        Reach reach,
         @Nullable FieldDescriptor options,
         @Nullable FieldDescriptor read,
         @Nullable FieldDescriptor info) {
@@ -37,7 +39,7 @@ public record MethodTraits(
     /** Reads the traits of a method whose schema is a protobuf method; of others nothing is assumed. */
     public static MethodTraits of(MethodDescriptor<?, ?> method) {
         if (!(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier supplier)) {
-            return new MethodTraits(VerbKind.VERB_KIND_NODE, method.isSafe(), null, null, null);
+            return new MethodTraits(VerbKind.VERB_KIND_NODE, method.isSafe(), Reach.HOME, null, null, null);
         }
         Descriptors.MethodDescriptor verb = supplier.getMethodDescriptor();
         VerbKind kind = verb.getOptions().getExtension(Annotations.rule).getKind();
@@ -47,6 +49,7 @@ public record MethodTraits(
         return new MethodTraits(
                 kind,
                 kind == VerbKind.VERB_KIND_READ || get || read != null,
+                Reach.of(method, kind),
                 fieldOf(verb.getInputType(), MutationOptions.getDescriptor()),
                 read,
                 fieldOf(verb.getOutputType(), ReadInfo.getDescriptor()));
@@ -98,5 +101,10 @@ public record MethodTraits(
     /** Whether an attempt that may have been applied may be repeated: safe verbs, and mutations by their request id. */
     boolean repeatable() {
         return safe || (kind == VerbKind.VERB_KIND_MUTATION && options != null);
+    }
+
+    /** The same verb, asked elsewhere. */
+    public MethodTraits at(Reach other) {
+        return new MethodTraits(kind, safe, other, options, read, info);
     }
 }

@@ -166,6 +166,16 @@ public final class NodeChannel {
         });
     }
 
+    /** The route of a question that is none of the client's calls: it is not counted, and needs no permit. */
+    void chooseAside(Consumer<Route> then) {
+        channels.resetBackoff();
+        transport.choose(then);
+    }
+
+    void failedAside(Route route, Failure failure) {
+        transport.failed(route, failure.connected());
+    }
+
     void connected(long attempt) {
         backoff.connected(attempt);
     }

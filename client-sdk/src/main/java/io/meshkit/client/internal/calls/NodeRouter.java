@@ -9,16 +9,35 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the node of an attempt. Any node answers everything; the leader, when it is known, saves a hop. Thread-safe.
+ * Chooses the node of an attempt within one quorum. Any node answers everything; the leader, when it is known, saves a
+ * hop. Thread-safe.
  */
 public final class NodeRouter {
-    private final List<NodeChannel> nodes;
+    private final String region;
+    private volatile List<NodeChannel> nodes;
     private final AtomicInteger next;
     private volatile @Nullable NodeChannel leader;
 
+    /** Of the client's own endpoints. */
     public NodeRouter(List<NodeChannel> nodes) {
+        this("", nodes);
+    }
+
+    NodeRouter(String region, List<NodeChannel> nodes) {
+        this.region = region;
         this.nodes = List.copyOf(nodes);
         this.next = new AtomicInteger(ThreadLocalRandom.current().nextInt());
+    }
+
+    /** Empty for the client's own endpoints. */
+    String region() {
+        return region;
+    }
+
+    /** The region has other nodes now. */
+    void replace(List<NodeChannel> others) {
+        nodes = List.copyOf(others);
+        leader = null;
     }
 
     public List<NodeChannel> nodes() {
@@ -40,7 +59,7 @@ public final class NodeRouter {
      *
      * @param tried nodes that failed since the last pause
      */
-    public @Nullable AttemptPermit pick(boolean prefersLeader, Set<NodeChannel> tried) {
+    private @Nullable AttemptPermit pick(boolean prefersLeader, Set<NodeChannel> tried) {
         NodeChannel leading = leader;
         if (prefersLeader && leading != null && !tried.contains(leading) && !leading.isAvoided()) {
             AttemptPermit permit = leading.enter();
@@ -56,6 +75,16 @@ public final class NodeRouter {
         int first = Math.floorMod(next.getAndIncrement(), left.size());
         AttemptPermit permit = enter(left, first, false);
         return permit == null ? enter(left, first, true) : permit;
+    }
+
+    /** As {@link #pick}; when none is left, the next round begins. */
+    public @Nullable AttemptPermit pickAnew(boolean prefersLeader, Set<NodeChannel> tried) {
+        AttemptPermit permit = pick(prefersLeader, tried);
+        if (permit == null) {
+            tried.clear();
+            permit = pick(prefersLeader, tried);
+        }
+        return permit;
     }
 
     private static @Nullable AttemptPermit enter(List<NodeChannel> candidates, int first, boolean avoided) {

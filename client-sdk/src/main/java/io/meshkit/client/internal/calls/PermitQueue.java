@@ -15,10 +15,10 @@ public final class PermitQueue {
     /**
      * One who waits.
      *
-     * @param only the one node that will do; null: any
+     * @param only the one node that will do; null: any of the region
      * @param go   called at most once, on a thread where it must not block
      */
-    public record Waiter(@Nullable NodeChannel only, Runnable go) {}
+    public record Waiter(NodeRouter region, @Nullable NodeChannel only, Runnable go) {}
 
     private final Deque<Waiter> waiting = new ArrayDeque<>();
 
@@ -28,8 +28,9 @@ public final class PermitQueue {
      * @param available asked once the waiter stands in the queue, so that no permit is missed
      * @return the waiter; null if it need not wait
      */
-    public @Nullable Waiter await(@Nullable NodeChannel only, Runnable go, BooleanSupplier available) {
-        Waiter waiter = new Waiter(only, go);
+    public @Nullable Waiter await(
+            NodeRouter region, @Nullable NodeChannel only, Runnable go, BooleanSupplier available) {
+        Waiter waiter = new Waiter(region, only, go);
         synchronized (this) {
             waiting.add(waiter);
         }
@@ -56,7 +57,7 @@ public final class PermitQueue {
         Iterator<Waiter> each = waiting.iterator();
         while (each.hasNext()) {
             Waiter waiter = each.next();
-            if (waiter.only() == null || waiter.only() == node) {
+            if (waiter.only() == null ? waiter.region().nodes().contains(node) : waiter.only() == node) {
                 each.remove();
                 return waiter;
             }
@@ -64,7 +65,7 @@ public final class PermitQueue {
         return null;
     }
 
-    /** Lets all go, whatever they will find: the client closes. */
+    /** Lets all go, whatever they will find: the client closes, or has moved to another region. */
     public void drain() {
         List<Waiter> all;
         synchronized (this) {

@@ -40,4 +40,7 @@ public interface OwnerContext {
 
     /** Follows shards until the result is run. */
     Runnable follow(WatchShardsRequest request, InformerHandler<Shard> handler);
+
+    /** How many changes of the primary region the client has seen. Each may have lost claims and releases. */
+    long failovers();
 }

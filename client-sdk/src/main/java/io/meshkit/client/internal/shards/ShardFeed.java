@@ -2,7 +2,9 @@ package io.meshkit.client.internal.shards;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.InformerHandler;
+import io.meshkit.client.ResyncReason;
 import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardStatus;
 import io.meshkit.v1.WatchShardsRequest;
 import java.util.HashSet;
 import java.util.Set;
@@ -17,6 +19,8 @@ public final class ShardFeed {
     private @Nullable Runnable end;
     private boolean closed;
     private int failures;
+    private long failovers;
+    private Runnable endSurvey = () -> {};
 
     public ShardFeed(OwnerContext context, Steps steps, String namespace, String nodeId, ShardSlots slots) {
         this.context = context;
@@ -26,6 +30,7 @@ public final class ShardFeed {
                 .setOwnerNodeId(nodeId)
                 .build();
         this.slots = slots;
+        this.failovers = context.failovers();
     }
 
     public void start() {
@@ -34,8 +39,49 @@ public final class ShardFeed {
         }
     }
 
+    /** To be called often. */
+    public void look() {
+        long seen = context.failovers();
+        if (seen != failovers) {
+            failovers = seen;
+            survey();
+        }
+    }
+
+    /** A release that a forced failover has lost is of another's shard, which the worker's own watch does not show. */
+    private void survey() {
+        endSurvey.run();
+        if (!closed) {
+            slots.forgetRefusals();
+            Survey survey = new Survey();
+            endSurvey = context.follow(request.toBuilder().clearOwnerNodeId().build(), survey);
+            survey.end = endSurvey;
+        }
+    }
+
+    /** Looks once at all shards of the namespace. */
+    private final class Survey implements InformerHandler<Shard> {
+        private Runnable end = () -> {};
+
+        @Override
+        public void added(String name, Shard record) {
+            String self = request.getOwnerNodeId();
+            boolean wanted =
+                    record.getOwnerNodeId().equals(self) && record.getStatus() == ShardStatus.SHARD_STATUS_ACTIVE;
+            if (!wanted && record.getHolder().getNodeId().equals(self)) {
+                steps.execute(() -> slots.heldStill(record));
+            }
+        }
+
+        @Override
+        public void synced(long revision) {
+            steps.execute(() -> end.run());
+        }
+    }
+
     public void close() {
         closed = true;
+        endSurvey.run();
         if (end != null) {
             end.run();
         }
@@ -69,6 +115,14 @@ public final class ShardFeed {
                 failures = 0;
                 slots.retain(all);
             });
+        }
+
+        /** Reads may move to the new primary later than the client hears of it. */
+        @Override
+        public void resync(ResyncReason reason) {
+            if (reason == ResyncReason.POSITION_UNKNOWN && context.failovers() > 0) {
+                steps.execute(ShardFeed.this::survey);
+            }
         }
 
         /** It was refused, perhaps only for now: without it the worker would not learn what to let go. */

@@ -2,6 +2,7 @@ package io.meshkit.client.internal.shards;
 
 import io.meshkit.client.ShardOwner;
 import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardHolder;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -33,8 +34,18 @@ final class ShardSlot {
     /** What the handler has. */
     @Nullable
     HeldShard shard;
-    /** Of the record by which a claim was refused. */
-    long refusedRevision;
+    /** The record by which a claim was refused. */
+    @Nullable
+    Shard refusedBy;
+
+    /** The client's count of failovers when the hold was last asked for and granted. */
+    long heldSince;
+
+    boolean confirming;
+
+    /** A hold that the registry shows and the worker may not know of. */
+    @Nullable
+    ShardHolder stray;
 
     long releasedEpoch = -1;
     /** While another holds the shard. */
@@ -110,7 +121,7 @@ final class ShardSlot {
 
     /** The record is older than what this worker has done or was told since. */
     boolean isOutdated(Shard record) {
-        return record.getOwnerEpoch() <= releasedEpoch || record.getMeta().getModRevision() <= refusedRevision;
+        return record.getOwnerEpoch() <= releasedEpoch || record.equals(refusedBy);
     }
 
     /** Whether it is too early to claim it. */

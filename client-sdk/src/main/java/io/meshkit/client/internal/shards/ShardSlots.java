@@ -5,6 +5,7 @@ import io.meshkit.client.ShardOwner;
 import io.meshkit.client.internal.shards.ShardSlot.Phase;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardClaimOutcome;
+import io.meshkit.v1.ShardHolder;
 import io.meshkit.v1.ShardStatus;
 import java.util.HashMap;
 import java.util.List;
@@ -159,10 +160,57 @@ public final class ShardSlots {
         return handingOver ? 0 : context.nanoTime() - changedNanos;
     }
 
-    /** Names the handlers that take long. */
+    /** Names the handlers that take long, and asks for the holds from before a failover. */
     public void look() {
         long now = context.nanoTime();
-        slots.values().forEach(slot -> slot.tellIfSlow(now));
+        for (ShardSlot slot : slots.values()) {
+            slot.tellIfSlow(now);
+            confirm(slot);
+        }
+    }
+
+    /** The lease may have survived a forced failover, and the claim not. Claiming what one holds changes nothing. */
+    private void confirm(ShardSlot slot) {
+        HeldShard shard = slot.shard;
+        long failovers = context.failovers();
+        if (shard == null || slot.heldSince == failovers || slot.confirming || !shard.isOwned()) {
+            return;
+        }
+        slot.confirming = true;
+        claims.claim(slot.id, slot.epoch, (outcome, refusal) -> {
+            if (slot.shard != shard) {
+                return;
+            }
+            slot.confirming = false;
+            boolean holds = outcome != null && outcome.getKind() == ShardClaimOutcome.Kind.HELD;
+            if (outcome == null) {
+                refused.accept(lease, refusal);
+            } else if (holds && outcome.getEpoch() == shard.epoch()) {
+                slot.heldSince = failovers;
+            } else {
+                if (holds) {
+                    slot.hold(lease, outcome.getEpoch());
+                }
+                shard.end();
+                settle(slot);
+            }
+        });
+    }
+
+    /** After a failover, epochs and revisions that were outdated may be current again. */
+    void forgetRefusals() {
+        for (ShardSlot slot : slots.values()) {
+            slot.refusedBy = null;
+            slot.releasedEpoch = -1;
+        }
+        settleAll();
+    }
+
+    /** The registry has this worker as the holder of another's shard: it is given back once no handler works on it. */
+    void heldStill(Shard record) {
+        ShardSlot slot = slots.computeIfAbsent(record.getShardId(), id -> new ShardSlot(id, context.nanoTime()));
+        slot.stray = record.getHolder();
+        settle(slot);
     }
 
     private void settleAll() {
@@ -203,6 +251,13 @@ public final class ShardSlots {
     }
 
     private void claim(ShardSlot slot) {
+        ShardHolder stray = slot.stray;
+        if (stray != null) {
+            slot.stray = null;
+            slot.hold(stray.getLeaseId(), stray.getEpoch());
+            release(slot);
+            return;
+        }
         Shard wanted = slot.wanted;
         if (wanted == null) {
             slots.remove(slot.id, slot);
@@ -213,16 +268,16 @@ public final class ShardSlots {
         }
         enter(slot, Phase.CLAIMING);
         int turn = slot.turn;
-        long revision = wanted.getMeta().getModRevision();
+        slot.heldSince = context.failovers();
         claims.claim(slot.id, wanted.getOwnerEpoch(), (outcome, refusal) -> {
             if (slot.turn == turn) {
-                claimed(slot, revision, outcome, refusal);
+                claimed(slot, wanted, outcome, refusal);
             }
         });
     }
 
     private void claimed(
-            ShardSlot slot, long revision, @Nullable ShardClaimOutcome outcome, @Nullable RegistryException refusal) {
+            ShardSlot slot, Shard asked, @Nullable ShardClaimOutcome outcome, @Nullable RegistryException refusal) {
         if (outcome == null) {
             enter(slot, Phase.FREE);
             refused(slot, refusal);
@@ -235,7 +290,7 @@ public final class ShardSlots {
                 await(slot);
             } else {
                 // A newer record will say what has changed.
-                slot.refusedRevision = revision;
+                slot.refusedBy = slot.heldSince == context.failovers() ? asked : null;
             }
         }
         settle(slot);
@@ -256,6 +311,7 @@ public final class ShardSlots {
         }
         HeldShard shard = new HeldShard(record, slot.epoch, given);
         slot.shard = shard;
+        slot.confirming = false;
         held.put(slot.id, shard);
         context.observer().shardHeld(shard.namespace());
         enter(slot, Phase.STARTING);
@@ -343,7 +399,8 @@ public final class ShardSlots {
                 enter(slot, Phase.STOPPED);
                 refused(slot, refusal);
             } else {
-                slot.releasedEpoch = slot.epoch;
+                // If a failover has lost the claim, the shard can be had under the same epoch again.
+                slot.releasedEpoch = slot.heldSince == context.failovers() ? slot.epoch : -1;
                 enter(slot, Phase.FREE);
                 settle(slot);
             }

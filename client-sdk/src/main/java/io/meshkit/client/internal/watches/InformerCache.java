@@ -48,6 +48,7 @@ public final class InformerCache<T extends Message> {
 
     private boolean synced;
     private long revision;
+    private long version;
 
     public InformerCache(
             RecordType<T> type,
@@ -164,6 +165,7 @@ public final class InformerCache<T extends Message> {
                 }
             }
             revision = atRevision;
+            version += deltas.size();
             synced = nowSynced;
         } finally {
             lock.writeLock().unlock();
@@ -237,5 +239,9 @@ public final class InformerCache<T extends Message> {
 
     public boolean isSynced() {
         return read(() -> synced);
+    }
+
+    public long version() {
+        return read(() -> version);
     }
 }

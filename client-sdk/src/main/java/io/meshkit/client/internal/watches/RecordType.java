@@ -8,6 +8,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Replication;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.Worker;
 import java.util.function.Function;
@@ -35,4 +36,7 @@ public record RecordType<T extends Message>(String kind, Function<RegistryRecord
             new RecordType<>("rebalance_policy", RegistryRecord::getRebalancePolicy, RebalancePolicy::getNamespace);
     public static final RecordType<RebalancePlan> REBALANCE_PLAN =
             new RecordType<>("rebalance_plan", RegistryRecord::getRebalancePlan, RebalancePlan::getId);
+
+    public static final RecordType<Replication> REPLICATION =
+            new RecordType<>("replication", RegistryRecord::getReplication, replication -> "mesh");
 }

@@ -96,6 +96,14 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
         }
     }
 
+    /** Ends it for the taker, after what has arrived. Thread: any. */
+    synchronized void interrupt(Failure why) {
+        if (!cancelled) {
+            arrived.add(new Arrival(null, why));
+            cancel();
+        }
+    }
+
     /** Thread: any. */
     synchronized void cancel() {
         cancelled = true;

@@ -15,10 +15,13 @@ import io.meshkit.client.internal.calls.AttemptPermit;
 import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.Failures.Failure;
+import io.meshkit.client.internal.calls.Itinerary;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeRouter;
 import io.meshkit.client.internal.calls.PermitQueue;
 import io.meshkit.client.internal.calls.PermitQueue.Waiter;
+import io.meshkit.client.internal.calls.Reach;
+import io.meshkit.client.internal.calls.RegionScout;
 import io.meshkit.client.internal.watches.WatchStream.Arrival;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ReadLevel;
@@ -42,7 +45,7 @@ import org.slf4j.LoggerFactory;
  * ends the round. What a node refuses at its door (a credential, the request) ends the watch; what cuts a stream
  * that it had accepted only ends the connection: a credential may have been renewed since.
  */
-final class WatchTask<Q extends Message> implements Watch, Runnable {
+final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout.Traveller {
     private static final Logger LOG = LoggerFactory.getLogger(Watch.class);
 
     private final CallContext context;
@@ -54,6 +57,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
     private final WatchListener listener;
     private final Consumer<WatchTask<?>> ended;
     private final WatchCourse course;
+    private final Itinerary itinerary;
     private final Thread thread;
     private final CountDownLatch done = new CountDownLatch(1);
     private final Set<NodeChannel> tried = new HashSet<>();
@@ -66,6 +70,8 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
     private @Nullable WatchStream<Q> stream;
     private @Nullable Failure credentialMissing;
     private boolean everOpened;
+    /** The region whose revisions and tokens the course has. */
+    private NodeRouter region;
 
     /** @param ended is told when the thread is about to end */
     WatchTask(
@@ -84,6 +90,9 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
         this.optionsField = field(request, WatchOptions.getDescriptor());
         this.options = (WatchOptions) request.getField(optionsField);
         this.course = new WatchCourse(options, isLinearizable(request));
+        Reach reach = options.getQuorumId().isEmpty() ? Reach.ANY.narrowedBy(request) : Reach.HOME;
+        this.itinerary = new Itinerary(context, reach, settings.node());
+        this.region = itinerary.router();
         this.thread = new Thread(this, "meshkit-watch-" + method.getBareMethodName());
         thread.setDaemon(true);
     }
@@ -106,6 +115,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
 
     WatchTask<Q> start() {
         context.observer().watchStarted(method.getBareMethodName());
+        context.scout().add(this);
         thread.start();
         return this;
     }
@@ -130,6 +140,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
         } finally {
             closed = true;
             cancelStream();
+            context.scout().remove(this);
             ended.accept(this);
             context.observer().watchEnded(method.getBareMethodName());
             if (failure != null) {
@@ -169,12 +180,17 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
                         "no endpoint is known for node " + settings.node(),
                         "Name one of the client's endpoints.");
             }
+            RegistryException stranded = arrive();
+            if (stranded != null) {
+                permit.end();
+                return stranded;
+            }
             attempts++;
             WatchStream<Q> connection = new WatchStream<>(permit);
             Failure met = connect(connection) ? deliver(connection) : credentialMissing;
             boolean over = closed || (met == null && options.getUntilSynced() && course.isSynced());
             Failure failure = met == null ? endedEarly(permit.node()) : met;
-            if (!over && !failure.fromNode()) {
+            if (!over && !failure.fromNode() && !itinerary.isAstray()) {
                 connection.failed(failure);
             }
             connection.cancel();
@@ -187,6 +203,32 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
             }
         }
         return null;
+    }
+
+    /** Positions are each quorum's own: in another region the watch begins anew. @return why it must not */
+    private @Nullable RegistryException arrive() {
+        boolean moved = region != itinerary.router();
+        region = itinerary.router();
+        boolean positioned = everOpened
+                || options.getFromRevision() > 0
+                || !options.getResumeToken().isEmpty();
+        if (!moved || !positioned) {
+            return null;
+        }
+        String why = "the client has moved to another region, which does not know the position of the watch";
+        if (!settings.resync()) {
+            return RegistryException.of(ErrorCode.COMPACTED, why, "Watch again, from the initial state.");
+        }
+        restart(ResyncReason.POSITION_UNKNOWN, why);
+        return null;
+    }
+
+    @Override
+    public synchronized boolean look(long nowNanos) {
+        if (stream != null && itinerary.isAstray()) {
+            stream.interrupt(local(ErrorCode.NO_QUORUM, "the client has moved to another region", ""));
+        }
+        return false;
     }
 
     /** False if there is no credential to connect with; {@link #credentialMissing} says why. */
@@ -262,6 +304,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
 
     private void opened(WatchStream<Q> connection, WatchResponse message) {
         connection.answered();
+        itinerary.accepted(connection.node(), !options.getUntilSynced());
         context.ended(new CallReport(method.getBareMethodName(), connection.info(attempts), message.getOpened(), null));
         context.observer().watchConnected(method.getBareMethodName(), everOpened);
         attempts = 0;
@@ -271,23 +314,31 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
 
     /** Decides what follows the end of a connection, and waits as long as it must. @return why the watch has ended */
     private @Nullable RegistryException judge(WatchStream<Q> connection, Failure failure) throws InterruptedException {
-        ErrorDetail detail = failure.detail();
+        boolean onward =
+                itinerary.isAstray() || (failure != credentialMissing && itinerary.leadsOn(connection.node(), failure));
+        ErrorDetail detail = onward ? failure.detail() : itinerary.explained(failure, failure.detail());
         context.ended(new CallReport(method.getBareMethodName(), connection.info(attempts), null, detail));
         RegistryException cause = new RegistryException(detail);
         ResyncReason reason = resync(failure);
-        if (reason == null && isFinal(failure)) {
+        if (reason == null && !onward && isFinal(failure)) {
             return cause;
         }
         tell(() -> listener.onDisconnected(cause));
         if (reason != null) {
-            course.restart(reason == ResyncReason.POSITION_UNKNOWN);
-            revision = 0;
-            token = "";
-            tell(() -> listener.onResync(reason, detail.getMessage()));
+            restart(reason, detail.getMessage());
         }
         tried.add(connection.node());
-        pause(failure);
+        if (!itinerary.isAstray()) {
+            pause(failure);
+        }
         return null;
+    }
+
+    private void restart(ResyncReason reason, String why) {
+        course.restart(reason == ResyncReason.POSITION_UNKNOWN);
+        revision = 0;
+        token = "";
+        tell(() -> listener.onResync(reason, why));
     }
 
     private @Nullable ResyncReason resync(Failure failure) {
@@ -325,13 +376,12 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
      */
     private void pause(Failure failure) throws InterruptedException {
         ErrorDetail detail = failure.detail();
-        NodeRouter router = context.router();
+        NodeRouter router = itinerary.router();
         boolean roundOver = settings.node() != null || router.isRoundOver(tried);
         long nanos = 0;
         if (roundOver) {
             tried.clear();
-            boolean away = !failure.connected()
-                    && router.isClosed(settings.node() == null ? null : router.find(settings.node()));
+            boolean away = !failure.connected() && router.isClosed(itinerary.only());
             nanos = away ? 0 : Backoff.nanos(context.retryPolicy(), rounds++);
         }
         if (detail.hasRetryDelay() && (roundOver || detail.getCode().equals(ErrorCode.OVERLOADED.name()))) {
@@ -347,16 +397,13 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
 
     /** Waits for the permission for the next attempt; null if no such node is known. */
     private @Nullable AttemptPermit nextTurn() throws InterruptedException {
-        NodeRouter router = context.router();
-        NodeChannel only = null;
-        if (settings.node() != null) {
-            only = router.find(settings.node());
-            if (only == null) {
+        while (true) {
+            NodeRouter router = itinerary.next();
+            NodeChannel only = itinerary.only();
+            if (only == null && itinerary.node() != null) {
                 return null;
             }
-        }
-        while (true) {
-            AttemptPermit permit = only == null ? pick(router) : only.enter();
+            AttemptPermit permit = only == null ? router.pickAnew(false, tried) : only.enter();
             if (permit != null) {
                 return permit;
             }
@@ -364,19 +411,11 @@ final class WatchTask<Q extends Message> implements Watch, Runnable {
         }
     }
 
-    private @Nullable AttemptPermit pick(NodeRouter router) {
-        AttemptPermit permit = router.pick(false, tried);
-        if (permit == null) {
-            tried.clear();
-            permit = router.pick(false, tried);
-        }
-        return permit;
-    }
-
     private void await(NodeRouter router, @Nullable NodeChannel only) throws InterruptedException {
         CountDownLatch woken = new CountDownLatch(1);
         PermitQueue permits = context.permits();
-        Waiter waiter = permits.await(only, woken::countDown, () -> !router.isClosed(only));
+        Waiter waiter =
+                permits.await(router, only, woken::countDown, () -> !router.isClosed(only) || itinerary.isAstray());
         if (waiter == null) {
             return;
         }

@@ -33,7 +33,8 @@ final class FakeCalls implements CallContext {
             new RetryPolicy(Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofSeconds(5));
     private final PermitQueue permits = new PermitQueue();
     private final Map<String, Dialer> dialers = new HashMap<>();
-    private final NodeRouter router;
+    private final Regions regions;
+    private final RegionScout scout = new RegionScout(this);
 
     FakeCalls(String... nodes) {
         List<NodeChannel> all = new ArrayList<>();
@@ -44,7 +45,7 @@ final class FakeCalls implements CallContext {
                     new Endpoint(node, "localhost", 1, 1), SharedTls.of(new TlsMaterial(null, null, null)), null);
             all.add(new NodeChannel(channels, new TransportCounts(), dialer, this));
         }
-        router = new NodeRouter(all);
+        regions = new Regions(new NodeRouter(all), null, permits::drain);
     }
 
     Dialer dialer(String node) {
@@ -56,8 +57,13 @@ final class FakeCalls implements CallContext {
     }
 
     @Override
-    public NodeRouter router() {
-        return router;
+    public Regions regions() {
+        return regions;
+    }
+
+    @Override
+    public RegionScout scout() {
+        return scout;
     }
 
     @Override
@@ -94,7 +100,7 @@ final class FakeCalls implements CallContext {
     }
 
     @Override
-    public void observe(NodeChannel node, MethodTraits traits, Message response) {}
+    public void observe(NodeRouter router, NodeChannel node, MethodTraits traits, Message response) {}
 
     /** One node: away, it refuses connections after a while; there, it answers with what the test gives. */
     final class Dialer extends ManagedChannel implements NodeTransport {

@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.GetPeerRequest;
+import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.PolicyServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.RevokeAccessRequest;
+import io.meshkit.v1.WatchRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MethodTraitsTest {
@@ -40,5 +47,29 @@ class MethodTraitsTest {
                         .setRead(ReadOptions.newBuilder().setLevel(ReadLevel.READ_LEVEL_LOCAL))
                         .build()))
                 .isFalse();
+    }
+
+    @Test
+    void whatAQuorumHasForItself_startsAtHome() {
+        assertThat(List.of(
+                        AccessServiceGrpc.getIssueTokenMethod(),
+                        BootstrapServiceGrpc.getJoinMethod(),
+                        BootstrapServiceGrpc.getRenewCertificateMethod(),
+                        PolicyServiceGrpc.getApproveMutationMethod(),
+                        QuorumServiceGrpc.getAddQuorumMemberMethod()))
+                .allMatch(method -> MethodTraits.of(method).reach() == Reach.HOME);
+        assertThat(List.of(
+                        AccessServiceGrpc.getGrantAccessMethod(),
+                        BootstrapServiceGrpc.getPutIssuingPolicyMethod(),
+                        RebalanceServiceGrpc.getApproveRebalancePlanMethod(),
+                        LeaseServiceGrpc.getKeepAliveMethod()))
+                .allMatch(method -> MethodTraits.of(method).reach() == Reach.PRIMARY);
+        assertThat(Reach.PRIMARY.narrowedBy(
+                        RevokeAccessRequest.newBuilder().setId("local.admin").build()))
+                .isEqualTo(Reach.HOME);
+        assertThat(Reach.ANY.narrowedBy(
+                        WatchRequest.newBuilder().addKinds("approval").build()))
+                .isEqualTo(Reach.HOME);
+        assertThat(Reach.ANY.narrowedBy(WatchRequest.getDefaultInstance())).isEqualTo(Reach.ANY);
     }
 }

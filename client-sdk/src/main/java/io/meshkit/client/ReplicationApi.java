@@ -1,0 +1,166 @@
+package io.meshkit.client;
+
+import io.meshkit.client.internal.threads.Answer;
+import io.meshkit.v1.AddRegionRequest;
+import io.meshkit.v1.FenceWritesRequest;
+import io.meshkit.v1.FollowPrimaryRequest;
+import io.meshkit.v1.GetReplicationStatusRequest;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.HashReplicatedRecordsRequest;
+import io.meshkit.v1.HashReplicatedRecordsResponse;
+import io.meshkit.v1.LeaveReplicationRequest;
+import io.meshkit.v1.ListLostChangesRequest;
+import io.meshkit.v1.ListLostChangesResponse;
+import io.meshkit.v1.ListRegionsRequest;
+import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.RejoinRegionRequest;
+import io.meshkit.v1.RemoveRegionRequest;
+import io.meshkit.v1.ReplicationMutationResponse;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.StartReplicationRequest;
+import io.meshkit.v1.UnfenceWritesRequest;
+import io.meshkit.v1.VerifyReplicationRequest;
+import io.meshkit.v1.VerifyReplicationResponse;
+import java.util.concurrent.CompletableFuture;
+
+/** Replication between regions, and failover. Each call starts at the quorum of the client's endpoints. */
+public class ReplicationApi {
+    private final MeshKitClient client;
+
+    /** A fake for tests: only what is overridden answers. */
+    protected ReplicationApi() {
+        this(Fake.CLIENT);
+    }
+
+    ReplicationApi(MeshKitClient client) {
+        this.client = client;
+    }
+
+    /** Makes this quorum the first region, and the primary. */
+    public ReplicationMutationResponse start(StartReplicationRequest request) {
+        return Answer.of(startAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> startAsync(StartReplicationRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getStartReplicationMethod(), request);
+    }
+
+    /** Lets a quorum follow, or changes the nodes or the principal of a region. */
+    public ReplicationMutationResponse addRegion(AddRegionRequest request) {
+        return Answer.of(addRegionAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> addRegionAsync(AddRegionRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getAddRegionMethod(), request);
+    }
+
+    /** The region gets no more changes. */
+    public ReplicationMutationResponse removeRegion(RemoveRegionRequest request) {
+        return Answer.of(removeRegionAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> removeRegionAsync(RemoveRegionRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getRemoveRegionMethod(), request);
+    }
+
+    /** At a quorum that was added: begins to follow. */
+    public ReplicationMutationResponse follow(FollowPrimaryRequest request) {
+        return Answer.of(followAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> followAsync(FollowPrimaryRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getFollowPrimaryMethod(), request);
+    }
+
+    /** This quorum keeps its records and takes all writes itself. */
+    public ReplicationMutationResponse leave(LeaveReplicationRequest request) {
+        return Answer.of(leaveAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> leaveAsync(LeaveReplicationRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getLeaveReplicationMethod(), request);
+    }
+
+    /** The primary refuses the writes of clients until {@link #unfence}. */
+    public ReplicationMutationResponse fence(FenceWritesRequest request) {
+        return Answer.of(fenceAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> fenceAsync(FenceWritesRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getFenceWritesMethod(), request);
+    }
+
+    public ReplicationMutationResponse unfence(UnfenceWritesRequest request) {
+        return Answer.of(unfenceAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> unfenceAsync(UnfenceWritesRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getUnfenceWritesMethod(), request);
+    }
+
+    /** A planned failover has only begun when this answers; {@link #status} shows its end. */
+    public ReplicationMutationResponse promote(PromoteRegionRequest request) {
+        return Answer.of(promoteAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> promoteAsync(PromoteRegionRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getPromoteRegionMethod(), request);
+    }
+
+    /** Drops what {@link #lostChanges} lists, and follows the primary. */
+    public ReplicationMutationResponse rejoin(RejoinRegionRequest request) {
+        return Answer.of(rejoinAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> rejoinAsync(RejoinRegionRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getRejoinRegionMethod(), request);
+    }
+
+    /** One page of what a forced failover has left behind in this region. */
+    public ListLostChangesResponse lostChanges(ListLostChangesRequest request) {
+        return Answer.of(lostChangesAsync(request));
+    }
+
+    public CompletableFuture<ListLostChangesResponse> lostChangesAsync(ListLostChangesRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getListLostChangesMethod(), request);
+    }
+
+    public HashReplicatedRecordsResponse hash(HashReplicatedRecordsRequest request) {
+        return Answer.of(hashAsync(request));
+    }
+
+    public CompletableFuture<HashReplicatedRecordsResponse> hashAsync(HashReplicatedRecordsRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getHashReplicatedRecordsMethod(), request);
+    }
+
+    /** Role, position and lag of every region, as this one sees them. */
+    public GetReplicationStatusResponse status() {
+        return Answer.of(statusAsync());
+    }
+
+    public CompletableFuture<GetReplicationStatusResponse> statusAsync() {
+        return client.callAsync(
+                ReplicationServiceGrpc.getGetReplicationStatusMethod(),
+                GetReplicationStatusRequest.getDefaultInstance());
+    }
+
+    /** Where the regions are, and which is the primary. */
+    public ListRegionsResponse regions() {
+        return Answer.of(regionsAsync());
+    }
+
+    public CompletableFuture<ListRegionsResponse> regionsAsync() {
+        return client.callAsync(ReplicationServiceGrpc.getListRegionsMethod(), ListRegionsRequest.getDefaultInstance());
+    }
+
+    /** Compares the records of this region with those of each other one. */
+    public VerifyReplicationResponse verify() {
+        return Answer.of(verifyAsync());
+    }
+
+    public CompletableFuture<VerifyReplicationResponse> verifyAsync() {
+        return client.callAsync(
+                ReplicationServiceGrpc.getVerifyReplicationMethod(), VerifyReplicationRequest.getDefaultInstance());
+    }
+}

@@ -1,0 +1,84 @@
+package io.meshkit.client.internal.calls;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Reply;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.ListLeasesRequest;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** If only a part of the registry is replicated, a call may name leases of two regions. Each must be asked about its own. */
+public final class LeaseSplit {
+    private LeaseSplit() {}
+
+    /** The leases that the request is about. */
+    public static List<Long> ids(Message request) {
+        if (request instanceof KeepAliveRequest keepAlive) {
+            return keepAlive.getIdsList();
+        }
+        return request instanceof ListLeasesRequest list ? list.getIdsList() : List.of();
+    }
+
+    /** Those that the primary holds, if the refusal says that it holds some but not all; else none. */
+    static Set<Long> ofPrimary(List<Long> ids, ErrorDetail refusal) {
+        Set<Long> there = new HashSet<>(refusal.getPrimary().getLeaseIdsList());
+        there.retainAll(new HashSet<>(ids));
+        return refusal.getPrimary().getWholeRegistry() || there.containsAll(ids) ? Set.of() : there;
+    }
+
+    /** As above, for the failure of a future. */
+    public static Set<Long> ofPrimary(List<Long> ids, @Nullable Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        return cause instanceof RegistryException refusal ? ofPrimary(ids, refusal.detail()) : Set.of();
+    }
+
+    /** Makes the call; if it must be split, as two whose answers are put together. */
+    public static <Q extends Message, R extends Message> CompletableFuture<Reply<R>> call(
+            Q request, Function<Q, CompletableFuture<Reply<R>>> call) {
+        List<Long> ids = ids(request);
+        CompletableFuture<Reply<R>> whole = call.apply(request);
+        CompletableFuture<Reply<R>> joined = whole.exceptionallyCompose(failure -> {
+            Set<Long> there = ofPrimary(ids, failure);
+            if (there.isEmpty()) {
+                return whole;
+            }
+            Map<Boolean, List<Long>> parts = ids.stream().collect(Collectors.partitioningBy(there::contains));
+            return call.apply(with(request, "ids", parts.getOrDefault(false, List.of())))
+                    .thenCombine(call.apply(with(request, "ids", parts.getOrDefault(true, List.of()))), (near, far) -> {
+                        Iterator<?> own = statuses(near.response());
+                        Iterator<?> others = statuses(far.response());
+                        List<?> all = ids.stream()
+                                .map(id -> there.contains(id) ? others.next() : own.next())
+                                .toList();
+                        return new Reply<>(with(near.response(), "leases", all), far.info());
+                    });
+        });
+        // Fails as a single call does: with the cause itself.
+        CompletableFuture<Reply<R>> result = new CompletableFuture<>();
+        var unused = joined.handle((reply, failure) ->
+                failure == null ? result.complete(reply) : result.completeExceptionally(failure.getCause()));
+        var unusedToo = result.whenComplete((reply, failure) -> whole.cancel(false));
+        return result;
+    }
+
+    private static Iterator<?> statuses(Message response) {
+        return ((List<?>) response.getField(response.getDescriptorForType().findFieldByName("leases"))).iterator();
+    }
+
+    @SuppressWarnings("unchecked") // A builder of a message builds that message's type.
+    private static <M extends Message> M with(M message, String field, List<?> values) {
+        return (M) message.toBuilder()
+                .setField(message.getDescriptorForType().findFieldByName(field), values)
+                .build();
+    }
+}

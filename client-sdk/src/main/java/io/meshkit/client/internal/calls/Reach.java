@@ -1,0 +1,67 @@
+package io.meshkit.client.internal.calls;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.meshkit.options.VerbKind;
+import io.meshkit.v1.GetBindingRequest;
+import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.RevokeAccessRequest;
+import io.meshkit.v1.SettingsServiceGrpc;
+import io.meshkit.v1.SnapshotServiceGrpc;
+import io.meshkit.v1.TransportServiceGrpc;
+import io.meshkit.v1.WatchRequest;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** In which region a call starts, if the whole registry is replicated. */
+public enum Reach {
+    /** It is about what each quorum has for itself. */
+    HOME,
+    /** Every region can answer it. */
+    ANY,
+    /** Only the primary can. */
+    PRIMARY;
+
+    private static final Set<String> OWN_SERVICES = Set.of(
+            QuorumServiceGrpc.SERVICE_NAME,
+            TransportServiceGrpc.SERVICE_NAME,
+            SettingsServiceGrpc.SERVICE_NAME,
+            SnapshotServiceGrpc.SERVICE_NAME,
+            ReplicationServiceGrpc.SERVICE_NAME);
+    private static final Pattern OWN_VERBS =
+            Pattern.compile("Token|Certificate|Approval|/(Join|ApproveMutation|RejectMutation)$");
+    private static final Set<String> OWN_KINDS =
+            Set.of("token", "join_token", "certificate", "revocation", "member", "approval");
+
+    static Reach of(MethodDescriptor<?, ?> method, VerbKind kind) {
+        String service = String.valueOf(method.getServiceName());
+        if (OWN_SERVICES.contains(service)
+                || OWN_VERBS.matcher(method.getFullMethodName()).find()) {
+            return HOME;
+        }
+        return kind == VerbKind.VERB_KIND_MUTATION || service.equals(LeaseServiceGrpc.SERVICE_NAME) ? PRIMARY : ANY;
+    }
+
+    /** This, unless the request names something that is not replicated. */
+    public Reach narrowedBy(Message request) {
+        if (request instanceof WatchRequest watch) {
+            return watch.hasReplicated() || (watch.getKindsCount() > 0 && OWN_KINDS.containsAll(watch.getKindsList()))
+                    ? HOME
+                    : this;
+        }
+        return bindingOf(request).startsWith("local.") ? HOME : this;
+    }
+
+    private static String bindingOf(Message request) {
+        if (request instanceof GrantAccessRequest grant) {
+            return grant.getBinding().getId();
+        }
+        if (request instanceof RevokeAccessRequest revoke) {
+            return revoke.getId();
+        }
+        return request instanceof GetBindingRequest get ? get.getId() : "";
+    }
+}

@@ -1,0 +1,61 @@
+package io.meshkit.client.internal.calls;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.Status;
+import io.meshkit.v1.ListRegionsRequest;
+import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** One ListRegions to one node: never repeated, counted or observed. */
+final class RegionQuestion {
+    private RegionQuestion() {}
+
+    /** The outcome is told on the thread of {@link CallContext#later}. */
+    static void ask(
+            CallContext context,
+            NodeChannel node,
+            long withinNanos,
+            Consumer<ListRegionsResponse> heard,
+            Consumer<Failures.Failure> missed) {
+        Metadata headers;
+        try {
+            headers = context.headers();
+        } catch (RuntimeException e) {
+            // There is no credential now; the client's calls say so.
+            return;
+        }
+        node.chooseAside(route -> {
+            ClientCall<ListRegionsRequest, ListRegionsResponse> call = route.channel()
+                    .newCall(
+                            ReplicationServiceGrpc.getListRegionsMethod(),
+                            CallOptions.DEFAULT.withDeadlineAfter(withinNanos, TimeUnit.NANOSECONDS));
+            call.start(
+                    new ClientCall.Listener<>() {
+                        @Override
+                        public void onMessage(ListRegionsResponse said) {
+                            context.later(() -> heard.accept(said), 0);
+                        }
+
+                        @Override
+                        public void onClose(Status status, Metadata trailers) {
+                            if (status.getCode() == Status.Code.UNIMPLEMENTED) {
+                                // A server from before there were regions.
+                                onMessage(ListRegionsResponse.getDefaultInstance());
+                            } else if (!status.isOk()) {
+                                Failures.Failure failure = Failures.of(status, trailers, node);
+                                node.failedAside(route, failure);
+                                context.later(() -> missed.accept(failure), 0);
+                            }
+                        }
+                    },
+                    headers);
+            call.request(2);
+            call.sendMessage(ListRegionsRequest.getDefaultInstance());
+            call.halfClose();
+        });
+    }
+}
