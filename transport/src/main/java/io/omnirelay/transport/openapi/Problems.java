@@ -62,16 +62,16 @@ final class Problems {
     }
 
     private static Map<String, Object> primary() {
-        Map<String, Object> node = JsonTree.object("node", string("Its id within the region."));
+        Map<String, Object> node = JsonValues.object("node", string("Its id within the region."));
         node.put("host", string("Its name or address."));
         node.put("httpsPort", integer("int32"));
         node.put("grpcPort", integer("int32"));
-        Map<String, Object> primary = JsonTree.object("region", string("Its name."));
+        Map<String, Object> primary = JsonValues.object("region", string("Its name."));
         primary.put("epoch", described(integer("int64"), "A greater one is newer."));
         primary.put("nodes", composed("array", "items", composed("object", "properties", node)));
         primary.put(
                 "wholeRegistry",
-                described(JsonTree.object("type", "boolean"), "All kinds and namespaces are replicated."));
+                described(JsonValues.object("type", "boolean"), "All kinds and namespaces are replicated."));
         primary.put(
                 "leaseIds",
                 described(
@@ -82,7 +82,7 @@ final class Problems {
     }
 
     private static Map<String, Object> composed(String type, String keyword, Map<String, Object> parts) {
-        Map<String, Object> schema = JsonTree.object("type", type);
+        Map<String, Object> schema = JsonValues.object("type", type);
         schema.put(keyword, parts);
         return schema;
     }
