@@ -100,7 +100,6 @@
     <dependency>
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-client-sdk</artifactId>
-      <scope>test</scope>
     </dependency>
   </dependencies>
 

@@ -88,6 +88,8 @@ class ArchitectureTest {
                                     "io.meshkit.storage..",
                                     "io.meshkit.domain..",
                                     "io.meshkit.raft..",
+                                    // It reads other regions as any client does.
+                                    "io.meshkit.client",
                                     "io.omnirelay.transport..",
                                     "io.omnirelay.session.v1..",
                                     "io.omnirelay.pki"))),

@@ -1,5 +1,6 @@
 package io.meshkit.domain;
 
+import io.meshkit.domain.records.ReplicationKind;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CommandOutcome;
@@ -40,5 +41,15 @@ public record Applied(
             }
         }
         return false;
+    }
+
+    /** Whether the entry may have changed this region's role, or what it knows of the others. */
+    public boolean concernsRegions() {
+        for (AuditEntry entry : entries) {
+            if (entry.getVerb().equals("Backfill") || entry.getVerb().equals("RejoinRegion")) {
+                return true;
+            }
+        }
+        return hasChange(change -> change.getKind().equals(ReplicationKind.REPLICATION.name()));
     }
 }

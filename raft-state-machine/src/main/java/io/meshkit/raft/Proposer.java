@@ -57,9 +57,13 @@ public final class Proposer {
     /** As {@link Replica#propose}. */
     public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
         int sizeBytes = command.getSerializedSize();
-        if (sizeBytes > limits.commandBytesMax()) {
+        // The records that another region's request has led to may be larger than any request.
+        int bytesMax = command.hasReplicate() || command.hasBackfill()
+                ? limits.logEntryBytesMax() - RaftLimits.ENVELOPE_BYTES
+                : limits.commandBytesMax();
+        if (sizeBytes > bytesMax) {
             return CompletableFuture.failedFuture(Errors.limitExceeded(
-                    "the mutation has " + sizeBytes + " bytes, at most " + limits.commandBytesMax() + " are allowed",
+                    "the mutation has " + sizeBytes + " bytes, at most " + bytesMax + " are allowed",
                     "split it into several"));
         }
         if (log.readiness() == EntryLog.Readiness.NOT_LEADER) {

@@ -35,6 +35,8 @@ import io.meshkit.server.rebalance.PlanMinter;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.ReloadVerbs;
 import io.meshkit.server.reload.Reloader;
+import io.meshkit.server.replication.ReplicationVerbs;
+import io.meshkit.server.replication.Replicator;
 import io.meshkit.server.upkeep.LeaderUpkeep;
 import io.meshkit.server.upkeep.Retention;
 import io.meshkit.server.verbs.AccessVerbs;
@@ -115,6 +117,15 @@ final class ClientService {
     private void start(Others others) throws ConfigException, IOException {
         node.closing().add("lessor", LessorThread.start(clients.lessor()));
         node.closing().add("rebalancer", clients.rebalancer().start());
+        node.closing()
+                .add(
+                        "replication",
+                        Replicator.start(
+                                clients.regions(),
+                                answers.log(),
+                                answers.barrier(),
+                                config.dataDirectory(),
+                                node.metrics()));
         recordDenials();
         reloader.recordIn(
                 replica.self().value(),
@@ -195,8 +206,15 @@ final class ClientService {
                         answers.random(),
                         PlanMinter.with(
                                 replica,
-                                PolicyVerbs.with(answers.bootstrapping().minters()))),
+                                replication()
+                                        .with(PolicyVerbs.with(
+                                                answers.bootstrapping().minters())))),
                 clients.denials());
+    }
+
+    private ReplicationVerbs replication() {
+        return new ReplicationVerbs(
+                clients.regions(), replica, answers.barrier(), answers.log().disk());
     }
 
     private void recordDenials() {
@@ -269,6 +287,7 @@ final class ClientService {
                                         answers.retry())
                                 .handlers(),
                         new AccessVerbs(reads, clients.access()).handlers(),
+                        replication().handlers(),
                         new ReloadVerbs(config.node(), reloader).handlers(),
                         new CapacityVerbs(
                                         replica,

@@ -16,6 +16,8 @@ import io.meshkit.server.policy.PolicyMetrics;
 import io.meshkit.server.rebalance.RebalanceMetrics;
 import io.meshkit.server.rebalance.Rebalancer;
 import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.replication.LinkIdentity;
+import io.meshkit.server.replication.Regions;
 import io.meshkit.server.watch.WatchHub;
 import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchMetrics;
@@ -39,7 +41,8 @@ record ClientState(
         Denials denials,
         WatchHub hub,
         Lessor lessor,
-        Rebalancer rebalancer) {
+        Rebalancer rebalancer,
+        Regions regions) {
 
     /** @throws ConfigException if the host's transport policy is not valid */
     static ClientState of(NodeContext node, Replica replica, AppliedEntries entries) throws ConfigException {
@@ -79,7 +82,8 @@ record ClientState(
                 leaseMetrics);
         leaseMetrics.register(lessor::counts);
         Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica);
-        List.of(livePolicy, access, hub, lessor, rebalancer).forEach(part -> entries.tell(part, replica));
+        Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config));
+        List.of(livePolicy, access, hub, lessor, rebalancer, regions).forEach(part -> entries.tell(part, replica));
         return new ClientState(
                 gate,
                 policyMetrics,
@@ -90,7 +94,8 @@ record ClientState(
                 new Denials(node.metrics(), refused),
                 hub,
                 lessor,
-                rebalancer);
+                rebalancer,
+                regions);
     }
 
     private static LeaseSettings leases(ServerConfig.Leases leases) {

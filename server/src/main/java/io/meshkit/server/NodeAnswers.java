@@ -67,7 +67,7 @@ record NodeAnswers(
         });
         AccessEnds.register(node.metrics(), replica, System::currentTimeMillis);
         SecureRandom random = new SecureRandom();
-        LeaderLog log = new LeaderLog(replica, disk);
+        LeaderLog log = new LeaderLog(replica, disk, clients.regions()::requireCurrent);
         return new NodeAnswers(
                 replica,
                 log,
@@ -99,7 +99,7 @@ record NodeAnswers(
                                 replica, directory, others.members(), node.executor(), System::currentTimeMillis),
                         node.version()),
                 new Upgrades(replica, others.members()::members, node.version()),
-                new LeaseAnswers(replica.self(), clients.lessor()),
+                new LeaseAnswers(replica.self(), clients.lessor(), clients.regions()::requireOwn),
                 new LeaderProposals(replica, others.leader(), retry, log),
                 new Bootstrapping(
                         node.config(),

@@ -56,7 +56,8 @@ public record ServerConfig(
         Admission admission,
         Denials denials,
         @Nullable Jwt jwt,
-        Bootstrap bootstrap) {
+        Bootstrap bootstrap,
+        @Nullable Tls replication) {
     private static final Pattern ORIGIN = Pattern.compile("\\*|[A-Za-z][A-Za-z0-9+.-]*://[^/?#@,\\s]+");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
@@ -221,7 +222,8 @@ public record ServerConfig(
                 AdmissionSettings.of(values),
                 DenialSettings.of(values),
                 AuthenticationSettings.of(values, problems),
-                BootstrapSettings.of(values, problems));
+                BootstrapSettings.of(values, problems),
+                ReplicationSettings.of(values, problems));
         config.check(problems);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);

@@ -32,7 +32,8 @@ public final class Settings {
             "admission",
             "denials",
             "authentication",
-            "bootstrap");
+            "bootstrap",
+            "replication");
 
     public static final List<Setting> ALL = Stream.of(
                     NodeSettings.ALL,
@@ -47,7 +48,8 @@ public final class Settings {
                     AdmissionSettings.ALL,
                     DenialSettings.ALL,
                     AuthenticationSettings.ALL,
-                    BootstrapSettings.ALL)
+                    BootstrapSettings.ALL,
+                    ReplicationSettings.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -149,6 +149,8 @@ public final class DiskGate {
                     REVOKE_JOIN_TOKEN_BATCH,
                     REVOKE_CERTIFICATES,
                     DELETE_ISSUING_POLICY -> true;
+            // A full disk is a reason to fail over.
+            case PROMOTE_REGION, FENCE_WRITES, UNFENCE_WRITES -> true;
             default -> false;
         };
     }

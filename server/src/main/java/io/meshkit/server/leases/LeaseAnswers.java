@@ -8,10 +8,14 @@ import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.GetLeaseSummaryResponse;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.KeepAliveResponse;
+import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.ReleaseExpiryGuardRequest;
 import io.meshkit.v1.ReleaseExpiryGuardResponse;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Answers the lease verbs on the leader. Elsewhere all methods throw NO_LEADER. Thread: any number; {@link #keepAlive}
@@ -20,22 +24,33 @@ import io.meshkit.v1.ReleaseExpiryGuardResponse;
 public final class LeaseAnswers {
     private final NodeId self;
     private final Lessor lessor;
+    private final Consumer<List<Long>> requireOwn;
 
-    public LeaseAnswers(NodeId self, Lessor lessor) {
+    /** @param requireOwn throws if another region holds one of the leases */
+    public LeaseAnswers(NodeId self, Lessor lessor, Consumer<List<Long>> requireOwn) {
+        this.requireOwn = requireOwn;
         this.self = self;
         this.lessor = lessor;
     }
 
     public KeepAliveResponse keepAlive(KeepAliveRequest request, Deadline deadline) {
         return KeepAliveResponse.newBuilder()
-                .addAllLeases(lessor.keepAlive(request.getIdsList(), deadline))
+                .addAllLeases(own(request.getIdsList(), () -> lessor.keepAlive(request.getIdsList(), deadline)))
                 .build();
     }
 
     public ListLeasesResponse list(ListLeasesRequest request, Deadline deadline) {
         return ListLeasesResponse.newBuilder()
-                .addAllLeases(lessor.describe(request.getIdsList(), deadline))
+                .addAllLeases(own(request.getIdsList(), () -> lessor.describe(request.getIdsList(), deadline)))
                 .build();
+    }
+
+    /** The primary may change during the read barrier: neither an extension nor an end may be reported across that. */
+    private List<LeaseStatus> own(List<Long> ids, Supplier<List<LeaseStatus>> answer) {
+        requireOwn.accept(ids);
+        List<LeaseStatus> leases = answer.get();
+        requireOwn.accept(ids);
+        return leases;
     }
 
     public GetLeaseSummaryResponse summary() {

@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -14,6 +15,7 @@ import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.LeaseStep;
+import io.meshkit.v1.RegionRow;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -65,6 +67,9 @@ public final class Lessor implements ApplyListener {
     private long loadingTerm = NONE;
 
     private final Set<Long> endedWhileLoading = new HashSet<>();
+
+    /** Tells which leases are another region's. */
+    private RegionRow region = RegionRow.getDefaultInstance();
 
     public Lessor(Supplier<LeaseSettings> settings, LeaseLog log, LongSupplier nanoTime, LeaseMetrics metrics) {
         this.settings = settings;
@@ -359,6 +364,9 @@ public final class Lessor implements ApplyListener {
     @Override
     public void applied(long index, Applied applied) {
         metrics.applied(applied);
+        if (applied.concernsRegions()) {
+            followRegion();
+        }
         for (WriteBatch.Write write : applied.batch().writes()) {
             if (!write.table().equals(Tables.LEASES)) {
                 continue;
@@ -382,7 +390,21 @@ public final class Lessor implements ApplyListener {
         forget();
     }
 
+    /** When the primary changes, leases come or go as they do when the leader changes. */
+    private synchronized void followRegion() {
+        try (StoreSnapshot snapshot = own.log().snapshot()) {
+            RegionRow now = RegionStates.row(snapshot);
+            if (RegionStates.followsAnother(now) != RegionStates.followsAnother(region)) {
+                forget();
+            }
+            region = now;
+        }
+    }
+
     private void changed(LeaseRow row) {
+        if (RegionStates.isForeign(region, row)) {
+            return;
+        }
         HeldLease lease = table.get(row.getId());
         long now = clock.now();
         if (lease == null) {
@@ -438,6 +460,7 @@ public final class Lessor implements ApplyListener {
     /** Reads the leases for a term in which this node leads. Called by the tick, without the lock. */
     private void load(long term) {
         synchronized (this) {
+            followRegion();
             forget();
             loadingTerm = term;
         }

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 public final class MetricFamilies {
     private MetricFamilies() {}
 
-    public static final List<MetricFamily> ALL = Stream.of(RaftFamilies.ALL, StateFamilies.ALL, CallFamilies.ALL)
+    public static final List<MetricFamily> ALL = Stream.of(
+                    RaftFamilies.ALL, StateFamilies.ALL, RegionFamilies.ALL, CallFamilies.ALL)
             .flatMap(List::stream)
             .toList();
 

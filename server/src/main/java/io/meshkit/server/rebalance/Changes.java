@@ -23,6 +23,9 @@ final class Changes {
     record Noted(boolean all, Set<String> namespaces, Set<String> peers) {}
 
     void applied(Applied applied) {
+        if (applied.concernsRegions()) {
+            noteAll();
+        }
         for (AuditEntry entry : applied.entries()) {
             entry.getChangesList().forEach(this::note);
         }

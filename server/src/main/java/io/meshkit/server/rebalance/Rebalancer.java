@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rebalance.Departures;
 import io.meshkit.domain.rebalance.Namespaces;
 import io.meshkit.domain.rebalance.Rebalancing;
+import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.verbs.waiting.Deadline;
@@ -19,6 +20,7 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.FinishDrainRequest;
 import io.meshkit.v1.MoveShardsRequest;
+import io.meshkit.v1.RegionRow;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -134,13 +136,15 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
         try (StoreSnapshot view = replica.snapshot()) {
             long nowMs = Math.max(System.currentTimeMillis(), StateMeta.lastAppliedTimeMs(view));
             note(view, noted, all);
+            RegionRow region = RegionStates.row(view);
+            known.keySet().removeIf(namespace -> !RegionStates.movesShards(region, namespace));
             for (String namespace : List.copyOf(known.keySet())) {
                 Known before = known.getOrDefault(namespace, UNKNOWN);
                 if (before.lookAtMs() <= nowMs) {
                     proposals.addAll(look(view, namespace, nowMs, before));
                 }
             }
-            draining.removeIf(peer -> !Departures.isHandingOver(view, peer));
+            draining.removeIf(peer -> !RegionStates.changesPeer(region, peer) || !Departures.isHandingOver(view, peer));
             draining.stream()
                     .filter(peer -> Departures.isDone(view, peer))
                     .forEach(peer -> proposals.add(

@@ -8,6 +8,7 @@ import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.jwt.JwksSource;
 import io.meshkit.server.node.MemberTls;
 import io.meshkit.server.node.NodeStanding;
+import io.meshkit.server.replication.LinkIdentity;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.tls.CertificateChecks;
 import io.omnirelay.transport.tls.ListenerTls;
@@ -47,6 +48,11 @@ record FileChecks(List<String> problems, List<String> notices) {
         });
         checks.access(config);
         checks.jwtKeys(config);
+        try {
+            LinkIdentity unused = LinkIdentity.of(config);
+        } catch (ConfigException e) {
+            checks.problems.addAll(e.problems());
+        }
         ServerConfig.Bootstrap bootstrap = config.bootstrap();
         Issuer.ofWorkloads(bootstrap.issuerCertificate(), bootstrap.issuerKey())
                 .problem()

@@ -2,9 +2,11 @@ package io.meshkit.server.upkeep;
 
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.RegionRole;
 import java.util.OptionalLong;
 
 /**
@@ -26,7 +28,8 @@ public record Retention(long revisionsMax, long bytesMax, long ageMaxMs) {
     OptionalLong keepFrom(StoreView view) {
         long newest = StateMeta.revision(view);
         long oldest = StateMeta.oldestKept(view);
-        if (oldest >= newest) {
+        // An invalidated region's journal is the only list of what the failover has lost.
+        if (oldest >= newest || RegionStates.row(view).getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
             return OptionalLong.empty();
         }
         if (revisionsMax > 0 && newest - oldest + 1 > revisionsMax) {

@@ -16,6 +16,7 @@ import io.meshkit.v1.PolicyServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.QuotaServiceGrpc;
 import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.SettingsServiceGrpc;
 import io.meshkit.v1.ShardServiceGrpc;
 import io.meshkit.v1.SnapshotServiceGrpc;
@@ -55,7 +56,8 @@ public final class Contract {
             QuotaServiceGrpc.getServiceDescriptor(),
             OwnershipServiceGrpc.getServiceDescriptor(),
             RebalanceServiceGrpc.getServiceDescriptor(),
-            SnapshotServiceGrpc.getServiceDescriptor());
+            SnapshotServiceGrpc.getServiceDescriptor(),
+            ReplicationServiceGrpc.getServiceDescriptor());
 
     /** The services of the original system, {@code omnirelay.mesh.control.v1}, which are translated into ours. */
     public static final List<ServiceDescriptor> COMPATIBLE = List.of(

@@ -75,7 +75,7 @@ final class FeedItem {
             return null;
         }
         String token = tokens.seal(Purpose.RESUME, revision(), filterHash, NO_PLACE);
-        EncodedMessage message = body(types).withToken(token);
+        EncodedMessage message = (filter.isReplicated() ? replicated(types) : body(types)).withToken(token);
         int slot = sharedCount.getAndUpdate(count -> Math.min(count + 1, SHARED_MAX));
         if (slot < SHARED_MAX) {
             shared.set(slot, new Shared(filterHash, message));
@@ -102,6 +102,18 @@ final class FeedItem {
         EncodedBody encoded = EncodedBody.of(response(types), "change");
         body = new Body(types, encoded);
         return encoded;
+    }
+
+    private EncodedBody replicated(List<WatchEventType> types) {
+        WatchResponse.Builder response = response(types).toBuilder();
+        WatchChange.Builder change = response.getChangeBuilder();
+        if (entry.hasOrigin()) {
+            change.setOrigin(entry.getOrigin());
+        }
+        change.getEventsBuilderList().stream()
+                .filter(WatchEvent.Builder::hasRecord)
+                .forEach(WatchEvent.Builder::clearPrevious);
+        return EncodedBody.of(response.build(), "change");
     }
 
     private WatchResponse response(List<WatchEventType> types) {

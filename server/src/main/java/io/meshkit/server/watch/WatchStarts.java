@@ -11,6 +11,7 @@ import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.kernel.Tokens.Opened;
 import io.meshkit.domain.kernel.Tokens.Purpose;
 import io.meshkit.domain.query.WatchFilter;
+import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.Rights;
@@ -59,6 +60,11 @@ final class WatchStarts {
         WatchFilter filter = WatchFilter.of(request, check);
         WatchOptions options = (WatchOptions) field(request, "watch");
         checkOptions(options, check);
+        check.that(
+                options.getQuorumId().isEmpty() || options.getQuorumId().equals(clusterId),
+                "watch.quorumId",
+                "this node is of quorum " + clusterId,
+                "ask a node of the quorum that is meant");
         check.error().ifPresent(error -> {
             throw new RegistryException(error);
         });
@@ -128,15 +134,17 @@ final class WatchStarts {
             throw Watcher.compacted(next, oldest, revision);
         }
         boolean withState = start == WatchStart.WATCH_START_INITIAL_STATE;
-        WatchResponse opened = WatchResponse.newBuilder()
+        WatchResponse.Builder opened = WatchResponse.newBuilder()
                 .setRevision(next - 1)
                 .setOpened(WatchOpened.newBuilder()
                         .setReadInfo(info)
                         .setStart(start)
-                        .setLowWatermarkRevision(oldest))
-                .build();
+                        .setLowWatermarkRevision(oldest));
+        if (filter.isReplicated()) {
+            RegionStates.origin(view).ifPresent(opened.getOpenedBuilder()::setOrigin);
+        }
         WatchPlan plan = new WatchPlan(next, revision, withState, options.getUntilSynced());
-        return new Found(new Begun(filter, tokens, plan, opened), 0);
+        return new Found(new Begun(filter, tokens, plan, opened.build()), 0);
     }
 
     /** A resume token takes precedence: a browser that reconnects sends it along with its original URL. */

@@ -99,7 +99,8 @@ class PeerCallsTest {
                                 LeaseSettings::defaults,
                                 new ReplicaLeaseLog(replica),
                                 System::nanoTime,
-                                new LeaseMetrics(new MetricRegistry()))))),
+                                new LeaseMetrics(new MetricRegistry())),
+                        leases -> {}))),
                 executor);
     }
 

@@ -11,8 +11,14 @@ import java.util.concurrent.CompletableFuture;
  * another member.
  *
  * @param disk the gate of this node's disk
+ * @param regionGate throws while this node cannot tell whether its region is still the primary
  */
-public record LeaderLog(Replica replica, DiskGate disk) {
+public record LeaderLog(Replica replica, DiskGate disk, Runnable regionGate) {
+    /** Of a quorum that is no region. */
+    public LeaderLog(Replica replica, DiskGate disk) {
+        this(replica, disk, () -> {});
+    }
+
     /**
      * Like {@link Replica#propose}.
      *
@@ -20,6 +26,7 @@ public record LeaderLog(Replica replica, DiskGate disk) {
      */
     public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
         disk.check(command);
+        regionGate.run();
         return replica.propose(command, deadlineMs);
     }
 }

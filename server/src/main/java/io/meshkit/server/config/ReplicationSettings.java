@@ -1,0 +1,37 @@
+package io.meshkit.server.config;
+
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The settings by which a node calls other regions. */
+final class ReplicationSettings {
+    private static final String CERTIFICATE = "replication.certificate";
+    private static final String KEY = "replication.key";
+    private static final String CA = "replication.ca";
+
+    private ReplicationSettings() {}
+
+    static final List<Setting> ALL = List.of(
+            Setting.path(
+                    CERTIFICATE,
+                    "",
+                    "PEM of the client certificate by which this node calls other regions; its SPIFFE id is the same on all nodes of"
+                            + " a region. Read again for each connection. Empty: the node cannot replicate."),
+            Setting.path(KEY, "", "Its unencrypted PKCS #8 key in PEM.")
+                    .hazard("whoever has it can read the other regions, and make their primary step down"),
+            Setting.path(CA, "", "PEM of the CAs that the server certificates of the other regions lead to."));
+
+    static ServerConfig.@Nullable Tls of(Effective values, List<String> problems) {
+        List<String> missing = Stream.of(CERTIFICATE, KEY, CA)
+                .filter(key -> values.text(key).isEmpty())
+                .toList();
+        if (missing.isEmpty()) {
+            return new ServerConfig.Tls(values.path(CERTIFICATE), values.path(KEY), values.path(CA));
+        }
+        if (missing.size() < ALL.size()) {
+            problems.add(String.join(" and ", missing) + ": missing; give all settings of replication, or none");
+        }
+        return null;
+    }
+}

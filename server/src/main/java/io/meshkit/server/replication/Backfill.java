@@ -1,0 +1,139 @@
+package io.meshkit.server.replication;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.BlockingWatch;
+import io.meshkit.client.WatchSignal;
+import io.meshkit.domain.replication.BackfillDiff;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.BackfillRequest;
+import io.meshkit.v1.ChangeOrigin;
+import io.meshkit.v1.CopiedRecord;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.WatchResponse;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.IntConsumer;
+import java.util.stream.Stream;
+
+/**
+ * Makes this region's records those of another at one position. They go to a file first: the other region can show a
+ * past revision only for a while, and if it is lost during the transfer, this one is still whole. Thread: one.
+ */
+final class Backfill implements AutoCloseable {
+    private static final Duration SILENCE = Duration.ofSeconds(30);
+
+    private final String id = UUID.randomUUID().toString();
+    private final FileChannel file;
+    private ChangeOrigin origin = ChangeOrigin.getDefaultInstance();
+    private Replication replication = Replication.getDefaultInstance();
+    private long records;
+
+    Backfill(Path directory) throws IOException {
+        // On Unix the file loses its name at once, so nothing stays behind after kill -9.
+        this.file = FileChannel.open(
+                directory.resolve("backfill-" + id),
+                StandardOpenOption.CREATE_NEW,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
+    }
+
+    /** Reads a watch's initial state. */
+    void fetch(BlockingWatch watch) throws InterruptedException, IOException {
+        OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file));
+        WatchResponse message = next(watch);
+        if (!message.getOpened().hasOrigin()) {
+            throw RegistryException.of(ErrorCode.NO_QUORUM, "its records are incomplete", "");
+        }
+        origin = message.getOpened().getOrigin();
+        while (!message.hasSynced()) {
+            for (RegistryRecord record : message.getState().getRecordsList()) {
+                record.writeDelimitedTo(out);
+                records++;
+                replication = record.hasReplication() ? record.getReplication() : replication;
+            }
+            message = next(watch);
+        }
+        out.flush();
+    }
+
+    private WatchResponse next(BlockingWatch watch) throws InterruptedException {
+        while (true) {
+            WatchSignal signal = watch.next(SILENCE);
+            if (signal instanceof WatchSignal.Received(WatchResponse message)) {
+                return message;
+            }
+            if (signal instanceof WatchSignal.Disconnected(RegistryException cause)) {
+                throw cause;
+            }
+            if (!(signal instanceof WatchSignal.Connected)) {
+                throw RegistryException.of(ErrorCode.NO_QUORUM, "the copy broke off after " + records + " records", "");
+            }
+        }
+    }
+
+    /** Proposes the differences, and tells how many records each part has changed. */
+    void apply(LeaderLog log, IntConsumer progress) throws InterruptedException, IOException {
+        ProposalWindow window = new ProposalWindow(log);
+        // From here on nothing else changes the records, and this node has applied all that did.
+        alone(window, step().setBegin(replication));
+        InputStream in = new BufferedInputStream(Channels.newInputStream(file.position(0)));
+        BackfillDiff diff = new BackfillDiff(
+                replication.getScope(),
+                Stream.generate(() -> read(in)).limit(records).iterator());
+        for (List<CopiedRecord> part = next(diff, log); !part.isEmpty(); part = next(diff, log)) {
+            int changed = part.size();
+            window.propose(Replicator.command(step().addAllRecords(part).build()), () -> progress.accept(changed));
+        }
+        alone(window, step().setEnd(origin));
+    }
+
+    /** Proposes the step when all before it have succeeded, and waits for it. */
+    private static void alone(ProposalWindow window, BackfillRequest.Builder step) throws InterruptedException {
+        window.drain();
+        window.propose(Replicator.command(step.build()), () -> {});
+        window.drain();
+        window.check();
+    }
+
+    private static List<CopiedRecord> next(BackfillDiff diff, LeaderLog log) {
+        try (StoreSnapshot view = log.replica().snapshot()) {
+            return diff.next(view);
+        }
+    }
+
+    private BackfillRequest.Builder step() {
+        return BackfillRequest.newBuilder()
+                .setBackfillId(id)
+                .setOptions(MutationOptions.newBuilder()
+                        .setReason("as in " + origin.getRegion() + " at revision " + origin.getRevision()));
+    }
+
+    private static RegistryRecord read(InputStream in) {
+        try {
+            return RegistryRecord.parseDelimitedFrom(in);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        file.close();
+    }
+}

@@ -1,0 +1,198 @@
+package io.meshkit.server.replication;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.BlockingWatch;
+import io.meshkit.client.WatchSettings;
+import io.meshkit.client.WatchSignal;
+import io.meshkit.domain.replication.CopyHandlers;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.v1.ExchangeRegionStateResponse;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.WatchOptions;
+import io.meshkit.v1.WatchRequest;
+import io.meshkit.v1.WatchResponse;
+import io.meshkit.v1.WatchStart;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the changes of one other region into this one's log, by its public watch. After any failure it begins again at
+ * the position in the state. Thread: its own.
+ */
+final class ChangeFeed implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ChangeFeed.class);
+    private static final Duration LOOK = Duration.ofMillis(250);
+    private static final long RETRY_MS_MIN = 50;
+    private static final long RETRY_MS_MAX = 2_000;
+    /** A stream that owes changes and is silent for so long is of a node that is cut off. */
+    private static final long STALLED_MS = 2_000;
+
+    private final Regions regions;
+    private final RegionLink source;
+    private final LeaderLog log;
+    private final Path directory;
+    private final ReplicationMetrics metrics;
+    private final Thread thread;
+    private volatile boolean closed;
+    private volatile boolean applyingBackfill;
+    private volatile long retryMs = RETRY_MS_MIN;
+
+    ChangeFeed(Regions regions, RegionLink source, LeaderLog log, Path directory, ReplicationMetrics metrics) {
+        this.regions = regions;
+        this.source = source;
+        this.log = log;
+        this.directory = directory;
+        this.metrics = metrics;
+        this.thread = Thread.ofPlatform()
+                .name("feed-" + source.region().getName())
+                .daemon()
+                .unstarted(this::run);
+    }
+
+    ChangeFeed start() {
+        thread.start();
+        return this;
+    }
+
+    RegionLink source() {
+        return source;
+    }
+
+    /** Whether it has fetched all records, and needs the other region no more to make this one whole. */
+    boolean isApplyingBackfill() {
+        return applyingBackfill;
+    }
+
+    private void run() {
+        try {
+            boolean tooLarge = false;
+            while (!closed) {
+                try {
+                    copy(tooLarge);
+                    tooLarge = false;
+                } catch (RuntimeException | IOException e) {
+                    tooLarge = e instanceof RegistryException refusal && refusal.code() == ErrorCode.LIMIT_EXCEEDED;
+                    failed(e);
+                }
+                Thread.sleep(retryMs);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void failed(Exception e) {
+        if (closed) {
+            return;
+        }
+        metrics.failures().inc();
+        String trouble = "changes of " + source.region().getName() + " do not arrive: " + RegionLink.describe(e);
+        if (retryMs < RETRY_MS_MAX) {
+            LOG.warn("{}", trouble);
+        }
+        regions.feedTrouble(trouble);
+        retryMs = Math.min(RETRY_MS_MAX, retryMs * 2);
+    }
+
+    /** @param tooLarge the next revision fits into no log entry; a backfill brings its records in parts */
+    private void copy(boolean tooLarge) throws InterruptedException, IOException {
+        RegionState own = regions.own();
+        if (own.getRole() != RegionRole.REGION_ROLE_FOLLOWER && own.getRole() != RegionRole.REGION_ROLE_BACKFILLING) {
+            return;
+        }
+        ExchangeRegionStateResponse theirs = source.exchange(own);
+        requireFit(own, theirs.getState());
+        WatchRequest.Builder request =
+                WatchRequest.newBuilder().setReplicated(own.getReplication().getScope());
+        WatchOptions.Builder options =
+                request.getWatchBuilder().setQuorumId(source.region().getQuorumId());
+        if (theirs.getFollowFromRevision() > 0 && !tooLarge) {
+            options.setStart(WatchStart.WATCH_START_REVISION).setFromRevision(theirs.getFollowFromRevision());
+            follow(request.build());
+        } else {
+            options.setStart(WatchStart.WATCH_START_INITIAL_STATE).setUntilSynced(true);
+            backfill(request.build());
+        }
+    }
+
+    private static void requireFit(RegionState own, RegionState theirs) {
+        if (theirs.getFeatureLevel() > own.getFeatureLevel()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "it is at feature level " + theirs.getFeatureLevel() + ", this region at " + own.getFeatureLevel(),
+                    "upgrade this region, then: omnirelay quorum upgrade finalize");
+        }
+        if (theirs.getPosition().getSequence() < own.getPosition().getSequence()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "it has fewer changes than this region",
+                    "if it has lost data, fence it and promote this region by force");
+        }
+    }
+
+    private void follow(WatchRequest request) throws InterruptedException {
+        ProposalWindow window = new ProposalWindow(log);
+        try (BlockingWatch watch = watch(request)) {
+            Deadline stalled = Deadline.inMs(STALLED_MS);
+            while (!closed) {
+                WatchSignal signal = watch.next(LOOK);
+                window.check();
+                if (signal instanceof WatchSignal.Received(WatchResponse message) && message.hasChange()) {
+                    int records = message.getChange().getEventsCount();
+                    window.propose(CopyHandlers.repeating(message.getChange()), () -> arrived(records));
+                    stalled = Deadline.inMs(STALLED_MS);
+                    continue;
+                }
+                RegionState own = regions.own();
+                if (own.getRole() != RegionRole.REGION_ROLE_FOLLOWER || watch.hasEnded()) {
+                    return;
+                }
+                if (own.getPosition().getSequence()
+                        >= source.answer().status().getState().getPosition().getSequence()) {
+                    arrived(0);
+                    stalled = Deadline.inMs(STALLED_MS);
+                } else if (stalled.passed()) {
+                    return;
+                }
+            }
+        } finally {
+            window.drain();
+        }
+    }
+
+    private void backfill(WatchRequest request) throws InterruptedException, IOException {
+        LOG.info("copies all records of {}", source.region().getName());
+        try (Backfill backfill = new Backfill(directory)) {
+            try (BlockingWatch watch = watch(request)) {
+                backfill.fetch(watch);
+            }
+            applyingBackfill = true;
+            backfill.apply(log, this::arrived);
+            metrics.backfills().inc();
+        } finally {
+            applyingBackfill = false;
+        }
+    }
+
+    private BlockingWatch watch(WatchRequest request) {
+        return source.client().blockingWatch(request, WatchSettings.DEFAULT.withResync(false));
+    }
+
+    private void arrived(int records) {
+        metrics.records().inc(records);
+        retryMs = RETRY_MS_MIN;
+        regions.feedTrouble("");
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,70 @@
+package io.meshkit.server.replication;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.RetryPolicy;
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.FileProblem;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.v1.Region;
+import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.TlsMaterial;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * As whom this node calls other regions.
+ *
+ * @param files null if the node is not set up for it
+ * @param principal the certificate's SPIFFE id, or empty
+ */
+public record LinkIdentity(ServerConfig.@Nullable Tls files, String principal) {
+    /** Leaves time to try another node within one exchange. */
+    private static final Duration ATTEMPT = Duration.ofMillis(1_500);
+
+    /** @throws ConfigException if a file cannot be used */
+    public static LinkIdentity of(ServerConfig config) throws ConfigException {
+        ServerConfig.Tls files = config.replication();
+        if (files == null) {
+            return new LinkIdentity(null, "");
+        }
+        try {
+            TlsMaterial.fromFiles(files.certificate(), files.key(), files.ca());
+            return new LinkIdentity(
+                    files,
+                    PeerIdentity.of(Pem.certificate(Files.readString(files.certificate())))
+                            .spiffeId()
+                            .orElseThrow(() -> new CertificateException(
+                                    files.certificate() + " names no SPIFFE id, or more than one")));
+        } catch (IOException | CertificateException | IllegalArgumentException e) {
+            throw new ConfigException(List.of("replication: " + FileProblem.of(e)));
+        }
+    }
+
+    MeshKitClient connect(Region region) {
+        if (files == null) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "this node has no certificate for other regions",
+                    "set replication.certificate, .key and .ca, and restart it");
+        }
+        return MeshKitClient.builder()
+                .endpoints(region.getNodesList().stream()
+                        .map(node ->
+                                new Endpoint(node.getNode(), node.getHost(), node.getHttpsPort(), node.getGrpcPort()))
+                        .toList())
+                .ca(files.ca())
+                .clientCertificate(files.certificate(), files.key())
+                .followPrimary(false)
+                .retryPolicy(new RetryPolicy(
+                        RetryPolicy.DEFAULT.initialBackoff(), RetryPolicy.DEFAULT.maxBackoff(), ATTEMPT))
+                .build();
+    }
+}

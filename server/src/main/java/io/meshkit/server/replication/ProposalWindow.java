@@ -1,0 +1,59 @@
+package io.meshkit.server.replication;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.Command;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Proposes commands in order without waiting for each, up to a number of bytes. When it is full the caller waits, and
+ * with it the other region's stream: that keeps memory flat however far this region is behind. Thread: one proposes.
+ */
+final class ProposalWindow {
+    private static final int BYTES = 2 << 20;
+    /** Counted for each command at least, so that the leader's queue keeps room for others. */
+    private static final int COMMAND_BYTES_MIN = 2 << 10;
+
+    private final LeaderLog log;
+    private final Semaphore room = new Semaphore(BYTES);
+    private final AtomicReference<@Nullable RegistryException> failure = new AtomicReference<>();
+
+    ProposalWindow(LeaderLog log) {
+        this.log = log;
+    }
+
+    /** @throws RegistryException if this or an earlier command has failed */
+    void propose(Command command, Runnable applied) throws InterruptedException {
+        int bytes = Math.clamp(command.getSerializedSize(), COMMAND_BYTES_MIN, BYTES);
+        check();
+        log.disk().check(command);
+        room.acquire(bytes);
+        var unused = log.replica().propose(command, Replicator.PROPOSAL_MS).whenComplete((outcome, thrown) -> {
+            if (thrown != null) {
+                failure.compareAndSet(null, Waits.asRegistryException(thrown));
+            } else if (outcome.hasRejection()) {
+                failure.compareAndSet(null, new RegistryException(outcome.getRejection()));
+            } else {
+                applied.run();
+            }
+            room.release(bytes);
+        });
+    }
+
+    /** Waits for the outcome of every command. */
+    void drain() throws InterruptedException {
+        room.acquire(BYTES);
+        room.release(BYTES);
+    }
+
+    /** @throws RegistryException the first failure, if there was one */
+    void check() {
+        RegistryException first = failure.get();
+        if (first != null) {
+            throw first;
+        }
+    }
+}

@@ -1,0 +1,230 @@
+package io.meshkit.server.replication;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.Reply;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.v1.ExchangeRegionStateRequest;
+import io.meshkit.v1.ExchangeRegionStateResponse;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks one other region for its state, every second, and keeps the last answer. Thread: its own; any may read. */
+final class RegionLink implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RegionLink.class);
+    private static final long EVERY_MS = 1_000;
+    /** While writes wait for a failover. */
+    private static final long HURRIED_MS = 20;
+
+    private static final Duration EXCHANGE = Duration.ofSeconds(3);
+    /** The first one loads TLS and connects. */
+    private static final Duration FIRST_EXCHANGE = Duration.ofSeconds(6);
+    /** Longer than two exchanges take: a node that has not asked for so long was suspended. */
+    private static final long CURRENT_MS = 10_000;
+
+    private static final long REFRESH_MS = 1_500;
+    private static final long REFRESH_SILENT_MS = 300;
+
+    private final Regions regions;
+    private final Region region;
+    private final Thread thread;
+    private final Semaphore wake = new Semaphore(0);
+    private final AtomicReference<CompletableFuture<Void>> nextRound = new AtomicReference<>(new CompletableFuture<>());
+    private @Nullable MeshKitClient client;
+    private volatile boolean closed;
+    private volatile Deadline current;
+    private volatile Answer answer;
+
+    /**
+     * @param status with how far that region was behind this one
+     * @param ownLagMs how far this region was behind that one, at {@code ownSequence}
+     */
+    record Answer(RegionStatus status, long ownSequence, long ownLagMs, long atNanos) {
+        long ageMs() {
+            return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
+        }
+
+        Answer unreachable(String problem) {
+            return new Answer(
+                    status.toBuilder().setReachable(false).setProblem(problem).build(), ownSequence, ownLagMs, atNanos);
+        }
+    }
+
+    /** @param isNew the region was added just now, so it cannot have been promoted */
+    RegionLink(Regions regions, Region region, boolean isNew) {
+        this.regions = regions;
+        this.region = region;
+        this.current = Deadline.inMs(isNew ? CURRENT_MS : 0);
+        this.answer = new Answer(
+                RegionStatus.newBuilder()
+                        .setRegion(region.getName())
+                        .setProblem("no answer yet")
+                        .build(),
+                0,
+                0,
+                System.nanoTime());
+        this.thread =
+                Thread.ofPlatform().name("link-" + region.getName()).daemon().unstarted(this::run);
+    }
+
+    RegionLink start() {
+        thread.start();
+        return this;
+    }
+
+    Region region() {
+        return region;
+    }
+
+    Answer answer() {
+        return answer;
+    }
+
+    /** Whether the region was asked lately, with or without an answer. */
+    boolean isCurrent() {
+        return !current.passed();
+    }
+
+    void askNow() {
+        wake.release();
+    }
+
+    /** An answer to a question asked after this call; a region that takes too long counts as unreachable. */
+    CompletableFuture<Answer> refreshed() {
+        Answer last = answer;
+        boolean reachable = last.status().getReachable();
+        CompletableFuture<Answer> next = Objects.requireNonNull(nextRound.get()).thenApply(done -> answer);
+        askNow();
+        return next.completeOnTimeout(
+                reachable ? last.unreachable("no answer within " + REFRESH_MS + " ms") : last,
+                reachable ? REFRESH_MS : REFRESH_SILENT_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    synchronized MeshKitClient client() {
+        if (closed) {
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM, "the link to " + region.getName() + " is closed", "try again");
+        }
+        if (client == null) {
+            client = regions.identity().connect(region);
+        }
+        return client;
+    }
+
+    ExchangeRegionStateResponse exchange(RegionState own) {
+        return exchange(own, EXCHANGE).response();
+    }
+
+    private Reply<ExchangeRegionStateResponse> exchange(RegionState own, Duration limit) {
+        Reply<ExchangeRegionStateResponse> reply = client().exchange(
+                        ReplicationServiceGrpc.getExchangeRegionStateMethod(),
+                        ExchangeRegionStateRequest.newBuilder().setOwn(own).build(),
+                        CallSettings.DEFAULT.withDeadline(limit));
+        RegionState state = reply.response().getState();
+        if (!state.getQuorumId().equals(region.getQuorumId())) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "quorum " + state.getQuorumId() + " answers at its address, not " + region.getQuorumId(),
+                    "add the region again with the right nodes");
+        }
+        if (!state.getReplication().getId().equals(own.getReplication().getId())) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "it takes no part in this replication",
+                    "add it again, or remove it");
+        }
+        return reply;
+    }
+
+    private void run() {
+        Duration limit = FIRST_EXCHANGE;
+        while (!closed) {
+            wake.drainPermits();
+            CompletableFuture<Void> round = nextRound.getAndSet(new CompletableFuture<>());
+            Deadline until = Deadline.inMs(CURRENT_MS);
+            Deadline again = Deadline.inMs(EVERY_MS);
+            ask(limit);
+            limit = EXCHANGE;
+            current = until;
+            round.complete(null);
+            regions.signal();
+            try {
+                boolean unused = wake.tryAcquire(
+                        regions.waitsFor(region.getName()) ? HURRIED_MS : again.remainingMs(), TimeUnit.MILLISECONDS);
+            } catch (InterruptedException e) {
+                return;
+            }
+        }
+    }
+
+    private void ask(Duration limit) {
+        try {
+            RegionState own = regions.own();
+            Reply<ExchangeRegionStateResponse> reply = exchange(own, limit);
+            RegionState state = reply.response().getState();
+            regions.heard(state.getReplication());
+            if (!answer.status().getReachable()) {
+                LOG.info("region {} answers", region.getName());
+            }
+            RegionStatus status = RegionStatus.newBuilder()
+                    .setRegion(region.getName())
+                    .setState(state)
+                    .setReachable(true)
+                    .setTransport(reply.negotiated().transport().label())
+                    .build();
+            answer = new Answer(
+                    regions.withLag(status),
+                    own.getPosition().getSequence(),
+                    Times.ms(reply.response().getLag()),
+                    System.nanoTime());
+        } catch (RuntimeException e) {
+            if (!closed) {
+                failed(e);
+            }
+        }
+    }
+
+    private void failed(RuntimeException e) {
+        if (answer.status().getReachable()) {
+            LOG.warn("region {} does not answer: {}", region.getName(), describe(e));
+        }
+        answer = answer.unreachable(describe(e));
+        if (e instanceof RegistryException refusal && refusal.code() == ErrorCode.UNAUTHENTICATED) {
+            // A new connection shows a renewed certificate.
+            client().reconnect();
+        }
+    }
+
+    /** Cause and next step in one line. */
+    static String describe(Throwable failure) {
+        if (failure instanceof RegistryException known) {
+            String hint = known.detail().getHint();
+            return known.detail().getMessage() + (hint.isEmpty() ? "" : " (" + hint + ")");
+        }
+        return failure.toString();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        thread.interrupt();
+        if (client != null) {
+            client.close();
+        }
+    }
+}

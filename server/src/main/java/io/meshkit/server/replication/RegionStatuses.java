@@ -1,0 +1,71 @@
+package io.meshkit.server.replication;
+
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Puts the answers of the links together: how far each region is behind the primary. */
+final class RegionStatuses {
+    private RegionStatuses() {}
+
+    /** From the last answers, in order of name. */
+    static List<RegionStatus> known(Regions regions) {
+        return of(regions, regions.links().stream().map(RegionLink::answer).toList());
+    }
+
+    /** Asks all regions at once, and waits a short time for them. */
+    static List<RegionStatus> asked(Regions regions) {
+        List<CompletableFuture<RegionLink.Answer>> answers =
+                regions.links().stream().map(RegionLink::refreshed).toList();
+        return of(regions, answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    private static List<RegionStatus> of(Regions regions, List<RegionLink.Answer> answers) {
+        RegionState own = regions.own();
+        if (own.getRegion().isEmpty()) {
+            return List.of();
+        }
+        String primary = regions.newest().primary();
+        RegionStatus.Builder self = RegionStatus.newBuilder()
+                .setRegion(own.getRegion())
+                .setState(own)
+                .setReachable(true);
+        long sequence = own.getPosition().getSequence();
+        for (RegionLink.Answer answer : answers) {
+            if (answer.status().getRegion().equals(primary)
+                    && own.getRole() == RegionRole.REGION_ROLE_FOLLOWER
+                    && sequence(answer.status()) > sequence) {
+                // While nothing arrives, the oldest missing change grows older.
+                long lagMs = answer.ownLagMs() + (answer.ownSequence() == sequence ? answer.ageMs() : 0);
+                self.setLagRecords(sequence(answer.status()) - sequence).setLag(Times.duration(lagMs));
+            }
+        }
+        List<RegionStatus> all = new ArrayList<>(List.of(self.build()));
+        for (RegionLink.Answer answer : answers) {
+            RegionStatus status = answer.status();
+            RegionStatus.Builder other = (status.getReachable() ? status : regions.withLag(status))
+                    .toBuilder().setSilentFor(Times.duration(answer.ageMs()));
+            if (status.getRegion().equals(primary)) {
+                other.clearLagRecords().clearLag();
+            } else if (self.getLagRecords() > 0 && status.getState().getRole() == RegionRole.REGION_ROLE_FOLLOWER) {
+                // The link measures against this region, which is behind itself.
+                other.setLagRecords(Math.max(0, sequence + self.getLagRecords() - sequence(status)));
+                if (sequence(status) <= sequence && Times.ms(other.getLag()) < Times.ms(self.getLag())) {
+                    other.setLag(self.getLag());
+                }
+            }
+            all.add(other.build());
+        }
+        all.sort(Comparator.comparing(RegionStatus::getRegion));
+        return all;
+    }
+
+    private static long sequence(RegionStatus status) {
+        return status.getState().getPosition().getSequence();
+    }
+}

@@ -1,0 +1,243 @@
+package io.meshkit.server.replication;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.raft.Replica;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.Replication;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * What this node knows of the regions. Every node asks all others, not only the leader: so a new leader knows at once
+ * whether its region is still the primary, and its connections are warm. Thread: any number.
+ */
+public final class Regions implements ApplyListener {
+    /** A record of this age was written while this node ran. */
+    private static final long JUST_NOW_MS = 2_000;
+
+    private final Replica replica;
+    private final String quorumId;
+    private final LinkIdentity identity;
+    private final Map<String, RegionLink> links = new ConcurrentHashMap<>();
+    private final Semaphore changed = new Semaphore(0);
+    /** As of the last change of role or record; its position is outdated. */
+    private volatile RegionState known = RegionState.getDefaultInstance();
+
+    private volatile Topology newest = new Topology(Replication.getDefaultInstance());
+    private volatile boolean caughtUp;
+    private volatile String feedTrouble = "";
+
+    public Regions(Replica replica, String quorumId, LinkIdentity identity) {
+        this.replica = replica;
+        this.quorumId = quorumId;
+        this.identity = identity;
+        this.caughtUp = identity.files() == null;
+    }
+
+    @Override
+    public void applied(long index, Applied applied) {
+        if (applied.concernsRegions()) {
+            replaced(index);
+        }
+    }
+
+    @Override
+    public synchronized void replaced(long index) {
+        RegionState before = known;
+        known = own();
+        if (!known.getReplication().getId().equals(newest.record().getId())) {
+            newest = new Topology(known.getReplication());
+        }
+        heard(known.getReplication());
+        if (before.getRole() != known.getRole() || !before.getReplication().equals(known.getReplication())) {
+            links.values().forEach(RegionLink::askNow);
+        }
+        signal();
+    }
+
+    /**
+     * Keeps a primary that was stopped or suspended from taking writes before it has asked the others.
+     *
+     * @throws RegistryException NO_QUORUM until it has, or while a newer epoch is on its way into the log
+     */
+    public void requireCurrent() {
+        RegionState own = known;
+        if (!caughtUp || (own.getRole() == RegionRole.REGION_ROLE_PRIMARY && !isCurrent(own))) {
+            throw findingOut();
+        }
+    }
+
+    private static RegistryException findingOut() {
+        return RegistryException.of(
+                ErrorCode.NO_QUORUM,
+                "this node is finding out whether its region is the primary",
+                "try again in a moment");
+    }
+
+    private boolean isCurrent(RegionState own) {
+        for (Region region : own.getReplication().getRegionsList()) {
+            RegionLink link = links.get(region.getName());
+            if (!region.getName().equals(own.getRegion()) && (link == null || !link.isCurrent())) {
+                return false;
+            }
+        }
+        return newest.epoch() <= new Topology(own.getReplication()).epoch();
+    }
+
+    /** @throws RegistryException if another region holds one of the leases, or may */
+    public void requireOwn(List<Long> leases) {
+        requireCurrent();
+        if (!known.getRegion().isEmpty()) {
+            try (StoreSnapshot view = replica.snapshot()) {
+                // The store shows a new role before the lessor, and then this listener, are told of it.
+                if (RegionStates.row(view).getRole() != known.getRole()) {
+                    throw findingOut();
+                }
+                ErrorDetail refusal = RegionStates.refusalOfLeases(view, leases);
+                if (refusal != null) {
+                    throw new RegistryException(refusal);
+                }
+            }
+        }
+    }
+
+    RegionState own() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return own(view);
+        }
+    }
+
+    RegionState own(StoreView view) {
+        RegionState.Builder own = RegionStates.of(view).setQuorumId(quorumId).setPrincipal(identity.principal());
+        return own.setTrouble(trouble(own.getRegion())).build();
+    }
+
+    private String trouble(String own) {
+        Topology topology = newest;
+        if (!own.isEmpty() && topology.epoch() > 0 && topology.region(own).isEmpty()) {
+            return own + " was removed: add it again, or let it leave";
+        }
+        RegionLink primary = links.get(topology.primary());
+        String problem = primary == null ? "" : primary.answer().status().getProblem();
+        return problem.isEmpty() ? feedTrouble : own + " cannot read " + topology.primary() + ": " + problem;
+    }
+
+    /** The status with how far that region is behind this one. */
+    RegionStatus withLag(RegionStatus status) {
+        if (!RegionStates.isComplete(status.getState().getRole())) {
+            return status;
+        }
+        long sequence = status.getState().getPosition().getSequence();
+        try (StoreSnapshot view = replica.snapshot()) {
+            return status.toBuilder()
+                    .setLagRecords(
+                            Math.max(0, RegionStates.row(view).getPosition().getSequence() - sequence))
+                    .setLag(Times.duration(RegionStates.lagMs(view, sequence, System.currentTimeMillis())))
+                    .build();
+        }
+    }
+
+    /** Takes note of a record that a region has shown. */
+    synchronized void heard(Replication record) {
+        Topology theirs = new Topology(record);
+        boolean isNewer = theirs.epoch() > newest.epoch()
+                || (theirs.epoch() == newest.epoch()
+                        && record.getMeta().getVersion()
+                                > newest.record().getMeta().getVersion());
+        if (isNewer && record.getId().equals(newest.record().getId())) {
+            newest = theirs;
+            signal();
+        }
+    }
+
+    /** Opens and closes links until there is one to each other region. Called by the replicator alone. */
+    void connect() {
+        Topology topology = newest;
+        for (RegionLink link : links()) {
+            if (!topology.record().getRegionsList().contains(link.region())) {
+                links.remove(link.region().getName());
+                link.close();
+            }
+        }
+        long ageMs = System.currentTimeMillis()
+                - Times.unixMs(topology.record().getMeta().getUpdatedAt());
+        for (Region region : topology.record().getRegionsList()) {
+            if (!region.getQuorumId().equals(quorumId)) {
+                links.computeIfAbsent(
+                        region.getName(), name -> new RegionLink(this, region, Math.abs(ageMs) < JUST_NOW_MS).start());
+            }
+        }
+    }
+
+    /** Whether writes pause until this node has heard from the region. */
+    boolean waitsFor(String region) {
+        Failover failover = known.getReplication().getFailover();
+        return failover.getStep() == FailoverStep.FAILOVER_STEP_WRITES_STOPPED
+                && failover.getTo().equals(region)
+                && replica.isLeader();
+    }
+
+    List<RegionLink> links() {
+        return List.copyOf(new TreeMap<>(links).values());
+    }
+
+    Optional<RegionLink> link(String region) {
+        return Optional.ofNullable(links.get(region));
+    }
+
+    /** The newest record that this or any other region has shown. */
+    Topology newest() {
+        return newest;
+    }
+
+    /** Empty if the quorum takes part in no replication. */
+    String name() {
+        return known.getRegion();
+    }
+
+    LinkIdentity identity() {
+        return identity;
+    }
+
+    /** After a start the store may lack the newest entries, which tell whether this is a primary. */
+    void catchUp(Runnable barrier) {
+        if (!caughtUp) {
+            barrier.run();
+            caughtUp = true;
+        }
+    }
+
+    /** @param trouble why the leader gets no changes; empty if it does */
+    void feedTrouble(String trouble) {
+        feedTrouble = trouble;
+    }
+
+    void signal() {
+        changed.release();
+    }
+
+    void awaitSignal(long ms) throws InterruptedException {
+        if (changed.tryAcquire(ms, TimeUnit.MILLISECONDS)) {
+            changed.drainPermits();
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.meshkit.server.replication;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.domain.kernel.Rows;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.ClusterKind;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.domain.replication.RegionSteps;
+import io.meshkit.raft.Replica;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionStatus;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.ToDoubleFunction;
+import java.util.function.ToLongFunction;
+
+/** The metrics of regions and of the clusters' descriptors. Those of other regions are at most one exchange old. */
+final class ReplicationMetrics {
+    private static final Map<String, ToDoubleFunction<RegionStatus>> OF_REGION = Map.of(
+            "mesh_replication_lag_records", RegionStatus::getLagRecords,
+            "mesh_replication_lag_seconds", status -> Times.ms(status.getLag()) / 1e3,
+            "mesh_replication_silent_seconds", status -> Times.ms(status.getSilentFor()) / 1e3);
+
+    private final MetricRegistry registry;
+    private final Regions regions;
+    private final Replica replica;
+    private final Counter records;
+    private final Counter backfills;
+    private final Counter failures;
+    private List<String> named = List.of();
+
+    ReplicationMetrics(MetricRegistry registry, Regions regions, Replica replica) {
+        this.registry = registry;
+        this.regions = regions;
+        this.replica = replica;
+        this.records = registry.counter("mesh_replication_records_total");
+        this.backfills = registry.counter("mesh_replication_backfills_total");
+        this.failures = registry.counter("mesh_replication_failures_total");
+        gauge("mesh_replication_epoch", view -> RegionStates.row(view).getEpoch());
+        gauge(
+                "mesh_replication_sequence",
+                view -> RegionStates.row(view).getPosition().getSequence());
+        gauge("mesh_replication_fenced", view -> RegionStates.row(view).getFenced() ? 1 : 0);
+        gauge("mesh_replication_failing_over", view -> Topology.of(view).isFailingOver() ? 1 : 0);
+        gauge("mesh_replication_lost_records", view -> RegionStates.of(view).getLostRecords());
+        gauge("mesh_replication_drift", view -> RegionStates.drift(view).size());
+        for (RegionRole role : EnumSet.range(RegionRole.REGION_ROLE_PRIMARY, RegionRole.REGION_ROLE_INVALIDATED)) {
+            gauge(
+                    series("mesh_replication_role", "role", word(role)),
+                    view -> RegionStates.row(view).getRole() == role ? 1 : 0);
+        }
+        for (ClusterState state :
+                EnumSet.range(ClusterState.CLUSTER_STATE_ACTIVE, ClusterState.CLUSTER_STATE_MAINTENANCE)) {
+            gauge(
+                    series("mesh_cluster_state", "state", word(state)),
+                    view -> Rows.names(view, ClusterKind.byStatePrefix(state)).size());
+        }
+    }
+
+    /** Keeps one series for each region. Called by the replicator alone. */
+    void followRegions() {
+        List<String> now = regions.newest().record().getRegionsList().stream()
+                .map(Region::getName)
+                .toList();
+        if (now.equals(named)) {
+            return;
+        }
+        OF_REGION.forEach((name, value) -> {
+            named.forEach(region -> registry.remove(series(name, "region", region)));
+            now.forEach(region -> registry.register(series(name, "region", region), (Gauge<Number>)
+                    () -> value.applyAsDouble(RegionSteps.find(RegionStatuses.known(regions), region))));
+        });
+        named = now;
+    }
+
+    Counter records() {
+        return records;
+    }
+
+    Counter backfills() {
+        return backfills;
+    }
+
+    Counter failures() {
+        return failures;
+    }
+
+    private void gauge(String series, ToLongFunction<StoreView> value) {
+        registry.register(series, (Gauge<Number>) () -> {
+            try (StoreSnapshot view = replica.snapshot()) {
+                return value.applyAsLong(view);
+            }
+        });
+    }
+
+    private static String series(String name, String label, String value) {
+        return name + "{" + label + "=\"" + value + "\"}";
+    }
+
+    private static String word(Enum<?> constant) {
+        return constant.name().substring(constant.name().lastIndexOf('_') + 1).toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,136 @@
+package io.meshkit.server.replication;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.access.AccessResolver;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.access.Principal;
+import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.verbs.Minting;
+import io.meshkit.server.verbs.NodeVerbs;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ExchangeRegionStateRequest;
+import io.meshkit.v1.ExchangeRegionStateResponse;
+import io.meshkit.v1.GetReplicationStatusRequest;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.ListRegionsRequest;
+import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.VerifyReplicationRequest;
+import io.meshkit.v1.VerifyReplicationResponse;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+
+/** The verbs of replication that a node answers itself. Thread: any number; blocks. */
+public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier, DiskGate disk) {
+
+    /** The handlers, by the full name of the request message. */
+    public Map<String, NodeVerbs.Handler> handlers() {
+        return Map.of(
+                NodeVerbs.name(GetReplicationStatusRequest.getDefaultInstance()),
+                        (request, principal, deadline) -> status(deadline),
+                NodeVerbs.name(ExchangeRegionStateRequest.getDefaultInstance()),
+                        (request, principal, deadline) ->
+                                exchange(((ExchangeRegionStateRequest) request).getOwn(), principal, deadline),
+                NodeVerbs.name(ListRegionsRequest.getDefaultInstance()), (request, principal, deadline) -> list(),
+                NodeVerbs.name(VerifyReplicationRequest.getDefaultInstance()),
+                        (request, principal, deadline) -> verify(deadline));
+    }
+
+    /** The minters of the other verbs, and the one that adds to a promotion what its preflight needs. */
+    public Map<String, Minting.Minter> with(Map<String, Minting.Minter> minters) {
+        Map<String, Minting.Minter> all = new HashMap<>(minters);
+        all.put(NodeVerbs.name(PromoteRegionRequest.getDefaultInstance()), (request, principal) -> {
+            List<RegionStatus> seen = RegionStatuses.asked(regions);
+            // Never empty, which stands for the trial of an approval.
+            Message observed = ((PromoteRegionRequest) request)
+                    .toBuilder()
+                            .clearObserved()
+                            .addAllObserved(seen.isEmpty() ? List.of(RegionStatus.getDefaultInstance()) : seen)
+                            .build();
+            return new Minting.Minted(observed, UnaryOperator.identity());
+        });
+        return all;
+    }
+
+    private GetReplicationStatusResponse status(Deadline deadline) {
+        barrier.confirm(deadline);
+        List<RegionStatus> all = RegionStatuses.asked(regions);
+        try (StoreSnapshot view = replica.snapshot()) {
+            return GetReplicationStatusResponse.newBuilder()
+                    .setOwn(own(view))
+                    .addAllRegions(all)
+                    .addAllDrift(RegionStates.drift(view))
+                    .build();
+        }
+    }
+
+    private ExchangeRegionStateResponse exchange(RegionState caller, Principal principal, Deadline deadline) {
+        // So a former primary learns of its successor also if it cannot call it.
+        if (regions.newest()
+                .region(caller.getRegion())
+                .filter(region -> region.getPrincipal().equals(principal.name())
+                        && principal.method().equals(AccessResolver.MTLS_METHOD))
+                .isPresent()) {
+            regions.heard(caller.getReplication());
+        }
+        barrier.confirm(deadline);
+        try (StoreSnapshot view = replica.snapshot()) {
+            return ExchangeRegionStateResponse.newBuilder()
+                    .setState(own(view))
+                    .setFollowFromRevision(RegionStates.followFrom(view, caller.getPosition()))
+                    .setLag(Times.duration(
+                            RegionStates.lagMs(view, caller.getPosition().getSequence(), System.currentTimeMillis())))
+                    .build();
+        }
+    }
+
+    private RegionState own(StoreView view) {
+        RegionState own = regions.own(view);
+        return disk.isLow()
+                ? own.toBuilder()
+                        .setTrouble("the disk of " + replica.self().value() + " in " + own.getRegion() + " is low")
+                        .build()
+                : own;
+    }
+
+    private ListRegionsResponse list() {
+        Topology topology = regions.newest();
+        if (topology.epoch() == 0) {
+            return ListRegionsResponse.getDefaultInstance();
+        }
+        ListRegionsResponse.Builder list = ListRegionsResponse.newBuilder()
+                .setRegion(regions.name())
+                .setPrimary(topology.address())
+                .setReplicationId(topology.record().getId());
+        topology.record()
+                .getRegionsList()
+                .forEach(region ->
+                        list.addRegionsBuilder().setName(region.getName()).addAllNodes(region.getNodesList()));
+        return list.build();
+    }
+
+    private VerifyReplicationResponse verify(Deadline deadline) {
+        barrier.confirm(deadline);
+        if (regions.name().isEmpty()) {
+            throw new RegistryException(RegionStates.notReplicated());
+        }
+        VerifyReplicationResponse.Builder response = VerifyReplicationResponse.newBuilder();
+        for (RegionLink link : regions.links()) {
+            try (StoreSnapshot view = replica.snapshot()) {
+                response.addComparisons(new Comparison(regions.own(view), view, link, deadline).run());
+            }
+        }
+        return response.build();
+    }
+}

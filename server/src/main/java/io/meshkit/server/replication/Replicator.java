@@ -1,0 +1,141 @@
+package io.meshkit.server.replication;
+
+import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.replication.RegionSteps;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.AdvanceFailoverRequest;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the links open and, while this node leads, proposes the region's next step and runs the feed of changes. All
+ * that it has to remember is in the state, so the next leader goes on from any step. Thread: its own.
+ */
+public final class Replicator implements AutoCloseable {
+    static final long PROPOSAL_MS = 10_000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
+    private static final String PRINCIPAL = "meshkit:replication";
+    private static final long LOOK_MS = 200;
+    /** A quorum that is no region is woken when it becomes one. */
+    private static final long IDLE_MS = 60_000;
+
+    private static final long BARRIER_MS = 1_000;
+
+    private final Regions regions;
+    private final LeaderLog log;
+    private final Barrier barrier;
+    private final Path directory;
+    private final ReplicationMetrics metrics;
+    private final Thread thread;
+    private volatile boolean closed;
+    private @Nullable ChangeFeed feed;
+
+    private Replicator(Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry) {
+        this.regions = regions;
+        this.log = log;
+        this.barrier = barrier;
+        this.directory = directory;
+        this.metrics = new ReplicationMetrics(registry, regions, log.replica());
+        this.thread = Thread.ofPlatform().name("replicator").daemon().unstarted(this::run);
+    }
+
+    /** @param directory has room for a copy of the records */
+    public static Replicator start(
+            Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry) {
+        Replicator replicator = new Replicator(regions, log, barrier, directory, registry);
+        replicator.thread.start();
+        return replicator;
+    }
+
+    static Command command(Message request) {
+        return Commands.withRequestId(Commands.ofSystem(request, PRINCIPAL), RequestIds.next("replication"));
+    }
+
+    private void run() {
+        try {
+            while (!closed) {
+                regions.awaitSignal(look());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            feedFrom(null);
+            regions.links().forEach(RegionLink::close);
+        }
+    }
+
+    /** Returns how long to wait for news at most, in ms. */
+    private long look() {
+        try {
+            regions.connect();
+            metrics.followRegions();
+            regions.catchUp(() -> barrier.confirm(Deadline.inMs(BARRIER_MS)));
+            boolean isRegion = !regions.name().isEmpty();
+            if (isRegion && log.replica().isLeader()) {
+                lead();
+            } else {
+                feedFrom(null);
+            }
+            return isRegion ? LOOK_MS : IDLE_MS;
+        } catch (RegistryException e) {
+            LOG.debug("replication has to wait: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            if (!closed) {
+                LOG.error("replication failed; it goes on", e);
+            }
+        }
+        return LOOK_MS;
+    }
+
+    private void lead() {
+        RegionState own = regions.own();
+        List<RegionStatus> others =
+                regions.links().stream().map(link -> link.answer().status()).toList();
+        Message step = RegionSteps.next(own, regions.newest(), others, System.currentTimeMillis());
+        if (step != null) {
+            Waits.awaitAccepted(log.replica().propose(command(step), PROPOSAL_MS), Deadline.inMs(PROPOSAL_MS));
+            LOG.info(
+                    "region {}: {}",
+                    own.getRegion(),
+                    step instanceof AdvanceFailoverRequest advance
+                            ? advance.getStep()
+                            : Commands.options(step).getReason());
+        } else if (feed == null || !feed.isApplyingBackfill()) {
+            feedFrom(RegionSteps.source(own, regions.newest(), others)
+                    .flatMap(regions::link)
+                    .orElse(null));
+        }
+    }
+
+    private void feedFrom(@Nullable RegionLink source) {
+        if (feed != null && !feed.source().equals(source)) {
+            feed.close();
+            feed = null;
+            regions.feedTrouble("");
+        }
+        if (feed == null && source != null) {
+            feed = new ChangeFeed(regions, source, log, directory, metrics).start();
+        }
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        closed = true;
+        thread.interrupt();
+        thread.join(PROPOSAL_MS);
+    }
+}
