@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,8 +59,18 @@ public record MeantQuorum(Path clientYaml, By by) {
         return isFile ? named : named.resolve(FILE);
     }
 
-    /** The directory of the quorum's files, if it is on this machine; links to its client.yaml are followed. */
+    /** The regions, if their common directory is meant and not one of them. */
+    public Optional<LocalRegions> regions() {
+        return clientYaml.endsWith(FILE) ? LocalRegions.in(holder().normalize()) : Optional.empty();
+    }
+
+    /** The directory of the quorum's files, if it is on this machine; of several regions, the primary's. */
     public Path directory() {
+        return regions().map(all -> all.directory().resolve(all.current())).orElseGet(this::holder);
+    }
+
+    /** Links to the client.yaml are followed. */
+    private Path holder() {
         Path directory = clientYaml.toAbsolutePath().getParent();
         if (Files.isSymbolicLink(clientYaml) && !Files.exists(clientYaml.resolveSibling("access.yaml"))) {
             try {

@@ -33,6 +33,11 @@ public record StateDirectory(Path path) {
         return path.resolve("quorum");
     }
 
+    /** The directory for regions that are started without one. */
+    public Path defaultRegions() {
+        return path.resolve("regions");
+    }
+
     /** The client.yaml of the quorum that this session, or else this user, started last, if it still exists. */
     public @Nullable Path rememberedContext() {
         return TerminalSession.name()

@@ -35,12 +35,17 @@ public final class Session implements AutoCloseable {
     private final MeshKitClient client;
     private final RegistryClock clock;
 
-    private Session(GlobalOptions global, Streams streams, CallSettings settings, ClientContext context) {
+    private Session(
+            GlobalOptions global,
+            Streams streams,
+            CallSettings settings,
+            ClientContext context,
+            boolean followsPrimary) {
         this.global = global;
         this.streams = streams;
         this.settings = settings;
         this.context = context;
-        this.client = connect(global, streams, settings, context);
+        this.client = connect(global, streams, settings, context, followsPrimary);
         this.clock = new RegistryClock(this, streams);
     }
 
@@ -52,15 +57,34 @@ public final class Session implements AutoCloseable {
     }
 
     public static Session open(GlobalOptions global, Streams streams, Duration timeoutDefault) {
+        return open(global, streams, timeoutDefault, global.context(), true);
+    }
+
+    /** A session whose calls stay with the named quorum, even if another region is the primary. */
+    public static Session ofOneRegion(GlobalOptions global, Streams streams) {
+        return open(global, streams, TIMEOUT_DEFAULT, global.context(), false);
+    }
+
+    /** @param context a client.yaml or its directory, instead of the one that the options name */
+    public static Session ofOneRegion(GlobalOptions global, Streams streams, Path context) {
+        return open(global, streams, TIMEOUT_DEFAULT, context.toString(), false);
+    }
+
+    private static Session open(
+            GlobalOptions global,
+            Streams streams,
+            Duration timeoutDefault,
+            @Nullable String named,
+            boolean followsPrimary) {
         CallSettings settings = global.settings(timeoutDefault);
-        MeantQuorum meant = MeantQuorum.of(global.context(), streams);
+        MeantQuorum meant = MeantQuorum.of(named, streams);
         ClientContext context = load(meant.readable());
         meant.tell(streams);
         context.ambiguity().ifPresent(which -> {
             Quiet.CONTEXT.setLevel(Level.OFF);
             streams.err().println("note: " + which);
         });
-        return new Session(global, streams, settings, context);
+        return new Session(global, streams, settings, context, followsPrimary);
     }
 
     /** Silences SDK logs of what the command reports itself; held here, as unreferenced loggers are forgotten. */
@@ -83,7 +107,11 @@ public final class Session implements AutoCloseable {
     }
 
     private static MeshKitClient connect(
-            GlobalOptions global, Streams streams, CallSettings settings, ClientContext context) {
+            GlobalOptions global,
+            Streams streams,
+            CallSettings settings,
+            ClientContext context,
+            boolean followsPrimary) {
         MeshKitClientBuilder builder = context.toBuilder()
                 .settings(settings)
                 .transport(global.transport(streams.environment(), context.transport()));
@@ -95,7 +123,16 @@ public final class Session implements AutoCloseable {
 
     /** A client for other nodes of the same quorum; the caller closes it. */
     public MeshKitClient connect(List<Endpoint> endpoints) {
-        ClientContext there = new ClientContext(
+        return connect(global, streams, settings, contextAt(endpoints), false);
+    }
+
+    /** A session with another region, by the same credential; the caller closes it. */
+    Session at(List<Endpoint> endpoints) {
+        return new Session(global, streams, settings.withNode(null), contextAt(endpoints), false);
+    }
+
+    private ClientContext contextAt(List<Endpoint> endpoints) {
+        return new ClientContext(
                 context.name(),
                 context.clusterId(),
                 endpoints,
@@ -104,7 +141,6 @@ public final class Session implements AutoCloseable {
                 context.key(),
                 context.tokenFile(),
                 context.transport());
-        return connect(global, streams, settings, there);
     }
 
     /** A client for the same nodes that uses this transport only; the caller closes it. */

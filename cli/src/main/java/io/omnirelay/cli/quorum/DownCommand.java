@@ -2,12 +2,13 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.MeantQuorum;
 import io.omnirelay.cli.mesh.Without;
-import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -16,7 +17,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum down}. */
 @Command(
         name = "down",
-        description = "Stops the nodes of a quorum on this machine, or the one of --node. Their data stay.")
+        description = "Stops the nodes of a quorum on this machine, or the one of --node. Their data stay.",
+        footer = {"", "Of several regions it stops all; --data DIR/REGION stops one."})
 @Without({"--timeout", "--consistency", "--transport", "--verbose", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class DownCommand implements Callable<Integer> {
@@ -36,13 +38,26 @@ final class DownCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         MeantQuorum meant = quorum.meantHere();
+        Optional<LocalRegions> regions = meant.regions();
+        if (regions.isPresent()) {
+            int exitCode = 0;
+            for (var region : quorum.each(regions.get()).entrySet()) {
+                exitCode = Math.max(exitCode, stop(region.getValue(), region.getKey() + "/"));
+            }
+            return exitCode;
+        }
         Layout layout = Layout.of(meant.directory());
-        Streams streams = quorum.streams();
+
         if (!QuorumFiles.exist(layout)) {
             throw RegistryException.of(
                     ErrorCode.NOT_FOUND, "no quorum in " + layout.directory(), "Name its directory with --data.");
         }
-        meant.tell(streams);
+        meant.tell(quorum.streams());
+        return stop(layout, "");
+    }
+
+    /** @param prefix of the nodes' names in the output */
+    private int stop(Layout layout, String prefix) throws IOException {
         NodeMarks marks = new NodeMarks(layout);
         String only = quorum.global().node();
         if (only != null && !marks.nodes().contains(only)) {
@@ -62,7 +77,7 @@ final class DownCommand implements Callable<Integer> {
                                 .map(process -> node.stop(process, Duration.ofSeconds(graceSeconds)))
                                 .orElseGet(() -> node.isHeld() ? HELD : "was not running"))
                 .toList();
-        fates.forEach(streams.out()::println);
+        fates.forEach(fate -> quorum.streams().out().println(prefix + fate));
         return fates.stream().anyMatch(fate -> fate.endsWith("does not end") || fate.endsWith(HELD)) ? 1 : 0;
     }
 }

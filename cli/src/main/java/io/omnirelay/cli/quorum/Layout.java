@@ -1,5 +1,6 @@
 package io.omnirelay.cli.quorum;
 
+import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.MeantQuorum;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,10 @@ record Layout(Path directory) {
         // After a symbolic link, ".." is not the directory that the text suggests.
         boolean other = Files.exists(absolute) && !MeantQuorum.isSame(normal, absolute);
         return new Layout(other ? absolute : normal);
+    }
+
+    static Layout of(LocalRegions regions, String name) {
+        return of(regions.directory().resolve(name));
     }
 
     /** The directory that holds a file of the layout. */

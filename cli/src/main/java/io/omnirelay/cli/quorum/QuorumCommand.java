@@ -2,6 +2,7 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.MeantQuorum;
 import io.omnirelay.cli.MeantQuorum.By;
 import io.omnirelay.cli.StateDirectory;
@@ -11,6 +12,7 @@ import io.omnirelay.cli.output.Streams;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -28,6 +30,7 @@ public final class QuorumCommand {
     public static final List<Class<?>> COMMANDS = List.of(
             UpCommand.class,
             InitCommand.class,
+            LinkCommand.class,
             MemberJoinCommand.class,
             DownCommand.class,
             RestartCommand.class,
@@ -102,7 +105,7 @@ public final class QuorumCommand {
     private static boolean isOfElsewhere(MeantQuorum meant) {
         Layout layout = Layout.of(meant.directory());
         boolean own = MeantQuorum.isSame(meant.clientYaml(), layout.clientYaml()) && QuorumFiles.exist(layout);
-        return Files.exists(meant.clientYaml()) && !own;
+        return Files.exists(meant.clientYaml()) && !own && meant.regions().isEmpty();
     }
 
     private @Nullable String named() {
@@ -131,6 +134,35 @@ public final class QuorumCommand {
         if (data != null) {
             global.useContext(data.toString());
         }
-        return Session.open(global, streams);
+        return Session.ofOneRegion(global, streams);
+    }
+
+    /** A session with the quorum in that directory. */
+    Session session(Layout layout) {
+        return Session.ofOneRegion(global, streams, layout.clientYaml());
+    }
+
+    /** Makes it the one that was started last. A failure to write this down is only noted: the quorum runs. */
+    void remember(Layout layout) {
+        // A region that is started again stays one of several.
+        Path context = LocalRegions.around(layout.directory())
+                .map(LocalRegions::clientYaml)
+                .orElse(layout.clientYaml());
+        try {
+            state().rememberContext(context);
+        } catch (RegistryException e) {
+            streams.err().println("note: " + e.getMessage() + ". Name the quorum: --context " + context);
+        }
+    }
+
+    /** The quorums for a command on all regions, by name. */
+    Map<String, Layout> each(LocalRegions regions) {
+        if (global.node() != null) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "--node: each region has its own " + global.node(),
+                    "Name the region, too: --data " + regions.directory().resolve(regions.current()));
+        }
+        return RegionFiles.present(regions);
     }
 }

@@ -37,12 +37,15 @@ final class QuorumFiles {
 
     private final Layout layout;
     private final String clusterId;
+    private final String quorumName;
     private final List<NodeSpec> nodes;
     private final List<String> sharedHosts;
 
-    private QuorumFiles(Layout layout, String clusterId, List<NodeSpec> nodes, List<String> sharedHosts) {
+    private QuorumFiles(
+            Layout layout, String clusterId, String quorumName, List<NodeSpec> nodes, List<String> sharedHosts) {
         this.layout = layout;
         this.clusterId = clusterId;
+        this.quorumName = quorumName;
         this.nodes = nodes;
         this.sharedHosts = sharedHosts;
     }
@@ -88,6 +91,11 @@ final class QuorumFiles {
 
     /** @param sharedHosts names that lead to any of the nodes */
     static String create(Layout layout, List<NodeSpec> nodes, List<String> sharedHosts) throws IOException {
+        return create(layout, "local", nodes, sharedHosts);
+    }
+
+    static String create(Layout layout, String quorumName, List<NodeSpec> nodes, List<String> sharedHosts)
+            throws IOException {
         Path directory = layout.directory();
         // An existing empty directory is kept: it may be a link, a mount point, or all that this user may write to.
         boolean isThere = Files.isDirectory(directory);
@@ -96,7 +104,8 @@ final class QuorumFiles {
             SecretFiles.createDirectories(Layout.directoryOf(directory));
         }
         Path fresh = isThere ? directory.resolve(name) : directory.resolveSibling("." + directory.getFileName() + name);
-        QuorumFiles files = new QuorumFiles(new Layout(fresh), UUID.randomUUID().toString(), nodes, sharedHosts);
+        QuorumFiles files =
+                new QuorumFiles(new Layout(fresh), UUID.randomUUID().toString(), quorumName, nodes, sharedHosts);
         try {
             String token = files.writeAll();
             if (isThere) {
@@ -168,7 +177,7 @@ final class QuorumFiles {
                 layout.config(node.node()),
                 new NodeYaml(
                                 clusterId,
-                                "local",
+                                quorumName,
                                 node,
                                 nodes.stream().map(NodeYaml::member).toList())
                         .ofFounder());
@@ -211,8 +220,13 @@ final class QuorumFiles {
                 clientCa.root().certificatePem() + workloadCa.root().certificatePem());
     }
 
+    /** The SPIFFE id of a quorum's first administrator. */
+    static String administrator(String clusterId) {
+        return "spiffe://" + clusterId + "/operator/admin";
+    }
+
     private String writeAdmin(CertificateAuthority clientCa) throws IOException {
-        String spiffeId = "spiffe://" + clusterId + "/operator/admin";
+        String spiffeId = administrator(clusterId);
         Credential admin = clientCa.issue(CertificateRequest.forClient("admin", spiffeId, VALIDITY));
         write(layout.tls("admin.pem"), admin.certificatePem());
         write(layout.tls("admin.key"), admin.privateKeyPem());
@@ -226,7 +240,7 @@ final class QuorumFiles {
                         + "  - name: admin\n    scopes: [mesh.admin]\n    spiffe: \"" + spiffeId
                         + "\"\n    token-sha256: " + sha256(token) + "\n");
         ClientContext context = new ClientContext(
-                "local",
+                quorumName,
                 clusterId,
                 nodes.stream().map(NodeSpec::endpoint).toList(),
                 layout.tls("ca.pem"),

@@ -122,7 +122,7 @@ final class Startup {
     }
 
     /** From now on, the nodes are stopped when this process ends, for example by Ctrl-C. */
-    void stopWithThisProcess() {
+    static void stopWithThisProcess(List<LocalNode> nodes) {
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(
                         () -> nodes.parallelStream()
@@ -133,19 +133,19 @@ final class Startup {
     }
 
     /** Waits until no node runs any more. One that is restarted meanwhile has another process then. */
-    void attend(PrintStream text) {
-        Optional<ProcessHandle> running = running();
+    static void attend(List<LocalNode> nodes, PrintStream text) {
+        Optional<ProcessHandle> running = running(nodes);
         if (running.isPresent()) {
             text.println("Ctrl-C stops the nodes.");
-            streams.flush();
+            text.flush();
         }
         while (running.isPresent()) {
             running.get().onExit().join();
-            running = running();
+            running = running(nodes);
         }
     }
 
-    private Optional<ProcessHandle> running() {
+    private static Optional<ProcessHandle> running(List<LocalNode> nodes) {
         return nodes.stream().flatMap(node -> node.process().find().stream()).findFirst();
     }
 }

@@ -2,13 +2,17 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.MeantQuorum;
 import io.omnirelay.cli.mesh.Session;
 import io.omnirelay.cli.mesh.Without;
 import io.omnirelay.cli.output.Format;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,13 +35,16 @@ final class StatusCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Format format = quorum.global().format();
+        Optional<LocalRegions> regions = quorum.meant().regions();
+        if (regions.isPresent()) {
+            return ofRegions(regions.get(), format);
+        }
         try (Session session = quorum.session();
                 MemberPoll poll = new MemberPoll(session.client(), session::connect, List.of())) {
             MeantQuorum meant = quorum.meant();
             Path clientYaml = meant.clientYaml().toAbsolutePath().normalize();
             Layout layout = Layout.of(meant.directory());
-            QuorumView view = new SilentNodes(layout, quorum.up(layout))
-                    .explain(poll.ask(quorum.global().settings(ASK_LIMIT).deadline()));
+            QuorumView view = ask(layout, poll);
             boolean ready = view.ready();
             StatusView.print(only(quorum.global().node(), view), ready, format, quorum.streams());
             if (format == Format.TABLE && quorum.global().node() == null) {
@@ -49,6 +56,23 @@ final class StatusCommand implements Callable<Integer> {
             }
             return ready ? 0 : ErrorCode.NO_QUORUM.exitCode();
         }
+    }
+
+    private QuorumView ask(Layout layout, MemberPoll poll) {
+        return new SilentNodes(layout, quorum.up(layout))
+                .explain(poll.ask(quorum.global().settings(ASK_LIMIT).deadline()));
+    }
+
+    private int ofRegions(LocalRegions regions, Format format) {
+        Map<String, QuorumView> views = new LinkedHashMap<>();
+        quorum.each(regions).forEach((name, layout) -> {
+            try (Session session = quorum.session(layout);
+                    MemberPoll poll = new MemberPoll(session.client(), session::connect, List.of())) {
+                views.put(name, ask(layout, poll));
+            }
+        });
+        StatusView.print(views, format, quorum.streams());
+        return views.values().stream().allMatch(QuorumView::ready) ? 0 : ErrorCode.NO_QUORUM.exitCode();
     }
 
     private static QuorumView only(@Nullable String node, QuorumView view) {

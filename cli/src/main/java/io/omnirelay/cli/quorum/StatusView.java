@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -47,6 +49,24 @@ final class StatusView {
             String json = json(view, ready);
             streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
         }
+    }
+
+    /** The quorums of several regions, by their names. */
+    static void print(Map<String, QuorumView> regions, Format format, Streams streams) {
+        if (format == Format.TABLE) {
+            regions.forEach((name, view) -> {
+                streams.out().println("Region " + name);
+                table(view, streams);
+                streams.out().println();
+            });
+            streams.out().println("Roles and lag: omnirelay mesh replication status");
+            return;
+        }
+        StringJoiner each = new StringJoiner(",\n");
+        regions.forEach((name, view) -> each.add(Json.quote(name) + ": " + json(view, view.ready())));
+        String json = "{\n  \"ready\": " + regions.values().stream().allMatch(QuorumView::ready)
+                + ",\n  \"regions\": {\n" + each.toString().indent(4) + "  }\n}";
+        streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
     }
 
     private static void table(QuorumView view, Streams streams) {

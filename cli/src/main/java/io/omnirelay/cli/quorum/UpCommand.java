@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.MeantQuorum;
 import io.omnirelay.cli.MeantQuorum.By;
 import io.omnirelay.cli.mesh.Session;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,8 +41,8 @@ import picocli.CommandLine.ParentCommand;
 @Without({"--timeout", "--consistency", "--node"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class UpCommand implements Callable<Integer> {
-    private static final int BASE_PORT_DEFAULT = 9440;
-    private static final int NODES_DEFAULT = 3;
+    static final int BASE_PORT_DEFAULT = 9440;
+    static final int NODES_DEFAULT = 3;
 
     @ParentCommand
     QuorumCommand quorum;
@@ -52,6 +54,15 @@ final class UpCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "N", description = "Of a new quorum: 1, 3, 5 or 7. Default: 3.")
     @Nullable
     Integer nodes;
+
+    @Option(
+            names = "--regions",
+            paramLabel = "NAME",
+            split = ",",
+            description =
+                    "A quorum for each, in DIR/NAME and with ports 100 apart; the first is the primary, the others follow it. Default DIR: ~/.omnirelay/regions.")
+    @Nullable
+    List<String> regions;
 
     @Option(
             names = "--detach",
@@ -69,7 +80,12 @@ final class UpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Layout layout = layout();
+        MeantQuorum meant = quorum.meantHere();
+        Optional<LocalRegions> several = new RegionFiles(this).find(meant);
+        if (several.isPresent()) {
+            return new RegionsUp(this, several.get()).run();
+        }
+        Layout layout = layout(meant);
         UpReport report =
                 new UpReport(layout, quorum.up(layout), quorum.global().format(), quorum.streams());
         if (!QuorumFiles.exist(layout)) {
@@ -85,25 +101,24 @@ final class UpCommand implements Callable<Integer> {
         }
         List<LocalNode> here = LocalNode.of(layout, endpoints);
         quorum.global().useContext(layout.clientYaml().toString());
-        Startup startup;
         int exitCode;
         try (Session session = quorum.session();
                 MemberPoll poll = new MemberPoll(
                         session.client(),
                         session::connect,
                         here.stream().map(LocalNode::node).toList())) {
-            startup = new Startup(here, poll, quorum.streams());
-            exitCode = start(layout, startup, report);
+            Startup startup = new Startup(here, poll, quorum.streams());
+            exitCode = start(layout, here, startup, report);
         }
         if (!detach) {
-            startup.attend(report.text());
+            quorum.streams().flush();
+            Startup.attend(here, report.text());
         }
         return exitCode;
     }
 
     /** If the options do not match the quorum that was started last, the default one is meant. */
-    private Layout layout() {
-        MeantQuorum meant = quorum.meantHere();
+    private Layout layout(MeantQuorum meant) {
         Layout layout = Layout.of(meant.directory());
         if (meant.by() == By.STARTED_LAST
                 && QuorumFiles.exist(layout)
@@ -114,45 +129,22 @@ final class UpCommand implements Callable<Integer> {
         return layout;
     }
 
-    private int start(Layout layout, Startup startup, UpReport report) throws IOException {
+    private int start(Layout layout, List<LocalNode> here, Startup startup, UpReport report) throws IOException {
         Duration limit = Duration.ofSeconds(waitSeconds);
         try (QuorumLock lock = QuorumLock.take(layout)) {
             if (!detach) {
-                startup.stopWithThisProcess();
+                Startup.stopWithThisProcess(here);
             }
             Startup.Result result = startup.run(Installation.ofProcess(), limit);
-            Outcome outcome = result.outcome();
-            NodeMarks marks = new NodeMarks(layout);
-            marks.made(outcome.nodes(fate -> fate.answers() || marks.hasData(fate.node())), marks.nodes());
-            if (!outcome.nodes(Fate::runs).isEmpty()) {
-                remember(layout);
-            }
+            note(layout, result.outcome());
             return report.print(result, limit);
-        }
-    }
-
-    /** A failure to write this down is only noted: the quorum runs. */
-    private void remember(Layout layout) {
-        try {
-            quorum.state().rememberContext(layout.clientYaml());
-        } catch (RegistryException e) {
-            quorum.streams()
-                    .err()
-                    .println("note: " + e.getMessage() + ". Name the quorum: --context " + layout.clientYaml());
         }
     }
 
     private void create(Layout layout, PrintStream out) throws IOException {
         int count = nodes == null ? NODES_DEFAULT : nodes;
         int base = basePort == null ? BASE_PORT_DEFAULT : basePort;
-        if (count != 1 && count != 3 && count != 5 && count != 7) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--nodes: " + count + " does not fit", "Give 1, 3, 5 or 7.");
-        }
-        if (base < 1) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--base-port: " + base + " does not fit", "Give 1 to 65000.");
-        }
+        check(count, base);
         List<String> joined = new NodeMarks(layout).nodes();
         if (!joined.isEmpty()) {
             throw RegistryException.of(
@@ -172,5 +164,25 @@ final class UpCommand implements Callable<Integer> {
     private boolean isAsked(List<Endpoint> endpoints) {
         return (nodes == null || nodes == endpoints.size())
                 && (basePort == null || basePort == endpoints.get(0).httpsPort());
+    }
+
+    static void check(int count, int base) {
+        if (count != 1 && count != 3 && count != 5 && count != 7) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "--nodes: " + count + " does not fit", "Give 1, 3, 5 or 7.");
+        }
+        if (base < 1) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "--base-port: " + base + " does not fit", "Give 1 to 65000.");
+        }
+    }
+
+    /** Writes down what later commands must know of this start. */
+    void note(Layout layout, Outcome outcome) throws IOException {
+        NodeMarks marks = new NodeMarks(layout);
+        marks.made(outcome.nodes(fate -> fate.answers() || marks.hasData(fate.node())), marks.nodes());
+        if (!outcome.nodes(Fate::runs).isEmpty()) {
+            quorum.remember(layout);
+        }
     }
 }

@@ -44,6 +44,11 @@ record UpReport(Layout layout, String up, Format format, Streams streams) {
             ready(result);
             return 0;
         }
+        return failure(outcome, limit);
+    }
+
+    /** Says why not all nodes are ready. @return the exit code */
+    int failure(Outcome outcome, Duration limit) {
         return print(incomplete(outcome, limit));
     }
 

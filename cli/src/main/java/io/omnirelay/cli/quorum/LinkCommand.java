@@ -1,0 +1,65 @@
+package io.omnirelay.cli.quorum;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.mesh.Without;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay quorum link}. */
+@Command(
+        name = "link",
+        description = "Prepares a quorum's files for replication with other regions.",
+        footer = {
+            "",
+            "Makes the certificate by which its nodes call the others, trusts their servers and their client CA, and adds the settings."
+                    + " Do it for each quorum. Repeated, it renews a certificate that is past half its life."
+        })
+@Without({"--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+final class LinkCommand implements Callable<Integer> {
+    @ParentCommand
+    QuorumCommand quorum;
+
+    @Option(
+            names = "--trust",
+            paramLabel = "FILE|DIR",
+            description = "tls/ca.pem of another region's quorum, which is no secret, or its directory. Repeatable.")
+    List<Path> trust = List.of();
+
+    @Override
+    public Integer call() throws IOException {
+        MeantQuorum meant = quorum.meantHere();
+        Layout layout = Layout.of(meant.directory());
+        if (!QuorumFiles.exist(layout) || !Files.exists(layout.tls("ca.key"))) {
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "no quorum with its tls/ca.key in " + layout.directory(),
+                    "Name the directory that `quorum init` has made with --data.");
+        }
+        meant.tell(quorum.streams());
+        List<Path> changed = new LinkFiles(layout)
+                .link(trust.stream().map(LinkFiles.Authorities::of).toList());
+        PrintStream out = quorum.streams().out();
+        if (changed.isEmpty()) {
+            out.println("The files in " + layout.directory() + " need no change.");
+            return 0;
+        }
+        out.println("Written in " + layout.directory() + ":");
+        changed.forEach(file -> out.println("  " + layout.directory().relativize(file)));
+        out.println("Bring them to the nodes' hosts, and restart the nodes that run.");
+        if (changed.contains(layout.tls("ca.pem"))) {
+            out.println("Clients need the new tls/ca.pem to follow a failover.");
+            out.println("Join tokens name the old one: issue those that are still needed anew.");
+        }
+        return 0;
+    }
+}

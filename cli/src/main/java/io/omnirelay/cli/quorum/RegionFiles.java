@@ -1,0 +1,117 @@
+package io.omnirelay.cli.quorum;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.LocalRegions;
+import io.omnirelay.cli.MeantQuorum;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+
+/** Finds the regions that {@code quorum up} means, and makes what is missing of their files. */
+record RegionFiles(UpCommand up) {
+    private static final int REGIONS_MAX = 9;
+    private static final int PORTS_APART = 100;
+
+    /** Empty if a single quorum is meant. */
+    Optional<LocalRegions> find(MeantQuorum meant) throws IOException {
+        boolean named = meant.by() == MeantQuorum.By.OPTION || meant.by() == MeantQuorum.By.ENVIRONMENT;
+        Optional<LocalRegions> known = meant.regions().filter(regions -> named || isAsked(regions));
+        List<String> names = up.regions;
+        if (known.isPresent() || names == null) {
+            return known.map(this::asked);
+        }
+        Layout layout = Layout.of(named ? meant.directory() : up.quorum.state().defaultRegions());
+        Optional<LocalRegions> there = LocalRegions.in(layout.directory());
+        return Optional.of(there.isPresent() ? asked(there.get()) : plan(layout, names));
+    }
+
+    private boolean isAsked(LocalRegions regions) {
+        return (up.regions == null || up.regions.equals(regions.names()))
+                && (up.nodes == null || up.nodes == regions.nodes())
+                && (up.basePort == null || up.basePort == regions.basePort());
+    }
+
+    private LocalRegions asked(LocalRegions regions) {
+        if (!isAsked(regions)) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    regions.directory() + " was made with " + regions.options(),
+                    "Give the same, or name another directory with --data.");
+        }
+        return regions;
+    }
+
+    private LocalRegions plan(Layout layout, List<String> names) throws IOException {
+        if (names.size() < 2
+                || names.size() > REGIONS_MAX
+                || Set.copyOf(names).size() < names.size()
+                || !names.stream().allMatch(name -> name.matches(LocalRegions.NAME))) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "--regions: '" + String.join(",", names) + "' does not fit",
+                    "Give 2 to " + REGIONS_MAX + " different names of small letters, digits and dashes: eu,us,ap.");
+        }
+        LocalRegions regions = new LocalRegions(
+                layout.directory(),
+                names,
+                Objects.requireNonNullElse(up.nodes, UpCommand.NODES_DEFAULT),
+                Objects.requireNonNullElse(up.basePort, UpCommand.BASE_PORT_DEFAULT));
+        UpCommand.check(regions.nodes(), regions.basePort());
+        if (QuorumFiles.exist(layout)) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    layout.directory() + " holds a single quorum",
+                    "Name an empty or new directory with --data.");
+        }
+        QuorumFiles.checkUsable(layout);
+        names.forEach(name -> Ports.checkFree(specs(regions, name)));
+        regions.save();
+        return regions;
+    }
+
+    private static List<NodeSpec> specs(LocalRegions regions, String name) {
+        return NodeSpec.plan(
+                regions.nodes(),
+                regions.basePort() + PORTS_APART * regions.names().indexOf(name));
+    }
+
+    /** Makes the quorums that are not there yet, and lets all trust each other. */
+    static void make(LocalRegions regions, PrintStream text) throws IOException {
+        List<LinkFiles.Authorities> all = new ArrayList<>();
+        for (String name : regions.names()) {
+            Layout layout = Layout.of(regions, name);
+            if (!QuorumFiles.exist(layout)) {
+                QuorumFiles.checkUsable(layout);
+                QuorumFiles.create(layout, name, specs(regions, name), List.of());
+                text.println("Made a new quorum of " + regions.nodes() + " in " + layout.directory());
+                text.flush();
+            }
+            all.add(LinkFiles.Authorities.of(layout.directory()));
+        }
+        for (String name : regions.names()) {
+            new LinkFiles(Layout.of(regions, name)).link(all);
+        }
+        regions.pointAt(regions.names().getFirst());
+    }
+
+    /** The regions whose files are there, by name, in the order in which they were made. */
+    static Map<String, Layout> present(LocalRegions regions) {
+        Map<String, Layout> present = new LinkedHashMap<>();
+        regions.names().forEach(name -> present.put(name, Layout.of(regions, name)));
+        present.values().removeIf(layout -> !QuorumFiles.exist(layout));
+        if (present.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    "no quorum in " + regions.directory(),
+                    "Delete the directory, or name another with --data.");
+        }
+        return present;
+    }
+}

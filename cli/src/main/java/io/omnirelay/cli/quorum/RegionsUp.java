@@ -1,0 +1,191 @@
+package io.omnirelay.cli.quorum;
+
+import io.meshkit.client.ClientContext;
+import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.FailoverEpoch;
+import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.ReplicationScope;
+import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.LocalRegions;
+import io.omnirelay.cli.mesh.RegionJoining;
+import io.omnirelay.cli.mesh.Regions;
+import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** {@code quorum up} for several regions: starts all their nodes, and the first time joins them. */
+final class RegionsUp {
+    private static final MutationOptions WHY =
+            MutationOptions.newBuilder().setReason("quorum up --regions").build();
+
+    private final UpCommand up;
+    private final QuorumCommand quorum;
+    private final LocalRegions regions;
+    private final Streams streams;
+    private final Format format;
+    private final PrintStream text;
+    private final Duration limit;
+    private final Map<String, List<LocalNode>> nodes = new LinkedHashMap<>();
+    private final List<QuorumLock> locks = new ArrayList<>();
+
+    RegionsUp(UpCommand up, LocalRegions regions) {
+        this.up = up;
+        this.quorum = up.quorum;
+        this.regions = regions;
+        this.streams = quorum.streams();
+        this.format = quorum.global().format();
+        this.text = report(Layout.of(regions.directory())).text();
+        this.limit = Duration.ofSeconds(up.waitSeconds);
+    }
+
+    /** @return the exit code */
+    int run() throws IOException {
+        // Once they are joined, roles and rights are the operator's: a later start changes none.
+        Path joined = regions.directory().resolve(".joined");
+        int exitCode;
+        try (QuorumLock lock = QuorumLock.take(Layout.of(regions.directory()))) {
+            if (!Files.exists(joined)) {
+                RegionFiles.make(regions, text);
+            }
+            launch();
+            exitCode = awaitQuorums();
+            if (exitCode == 0) {
+                if (!Files.exists(joined)) {
+                    join();
+                    SecretFiles.write(joined, "");
+                }
+                tell();
+            }
+        } finally {
+            for (QuorumLock lock : locks) {
+                lock.close();
+            }
+        }
+        if (!up.detach) {
+            streams.flush();
+            Startup.attend(nodes.values().stream().flatMap(List::stream).toList(), text);
+        }
+        return exitCode;
+    }
+
+    /** All at once, so that no region waits for the start of another. */
+    private void launch() throws IOException {
+        for (var region : RegionFiles.present(regions).entrySet()) {
+            Layout layout = region.getValue();
+            locks.add(QuorumLock.take(layout));
+            List<LocalNode> here =
+                    LocalNode.of(layout, ClientContext.load(layout.clientYaml()).endpoints());
+            nodes.put(region.getKey(), here);
+            if (!up.detach) {
+                Startup.stopWithThisProcess(here);
+            }
+            // Before any node runs: `quorum down` finds them even if this command is interrupted.
+            quorum.remember(layout);
+            if (here.stream().noneMatch(LocalNode::runs)) {
+                for (LocalNode node : here) {
+                    node.startIfMissing(QuorumView.NOTHING, Installation.ofProcess(), streams.environment());
+                }
+            }
+        }
+    }
+
+    private int awaitQuorums() throws IOException {
+        int exitCode = 0;
+        Map<String, QuorumView> views = new LinkedHashMap<>();
+        for (var region : nodes.entrySet()) {
+            Layout layout = Layout.of(regions, region.getKey());
+            List<String> names = region.getValue().stream().map(LocalNode::node).toList();
+            try (Session session = quorum.session(layout);
+                    MemberPoll poll = new MemberPoll(session.client(), session::connect, names)) {
+                Startup.Result result =
+                        new Startup(region.getValue(), poll, streams).run(Installation.ofProcess(), limit);
+                up.note(layout, result.outcome());
+                views.put(region.getKey(), result.view());
+                if (!result.outcome().complete()) {
+                    text.println("Region " + region.getKey() + " is not ready.");
+                    exitCode = Math.max(exitCode, report(layout).failure(result.outcome(), limit));
+                }
+            }
+        }
+        if (format != Format.TABLE) {
+            StatusView.print(views, format, streams);
+        }
+        return exitCode;
+    }
+
+    private UpReport report(Layout layout) {
+        return new UpReport(layout, quorum.up(Layout.of(regions.directory())), format, streams);
+    }
+
+    private void join() {
+        String first = regions.names().getFirst();
+        try (Session primary = quorum.session(Layout.of(regions, first))) {
+            RegionJoining joining = new RegionJoining(primary, streams);
+            if (Regions.status(primary).getOwn().getRegion().isEmpty()) {
+                joining.start(first, ReplicationScope.getDefaultInstance(), WHY);
+            }
+            // Before the others copy the records: then each client.yaml works everywhere as soon as they follow.
+            regions.names().forEach(name -> grantAdministrator(primary, name));
+            for (String name : regions.names().subList(1, regions.names().size())) {
+                try (Session other = quorum.session(Layout.of(regions, name))) {
+                    joining.add(name, other, false, WHY);
+                    joining.awaitContact(name, other, limit);
+                }
+            }
+        }
+    }
+
+    private void grantAdministrator(Session primary, String name) {
+        String quorumId = ClientContext.load(regions.clientYaml(name)).clusterId();
+        primary.call(
+                AccessServiceGrpc.getGrantAccessMethod(),
+                GrantAccessRequest.newBuilder()
+                        .setOptions(WHY)
+                        .setBinding(Binding.newBuilder()
+                                .setId("admin." + name)
+                                .setPrincipal(QuorumFiles.administrator(quorumId))
+                                .setRole("mesh.admin"))
+                        .build());
+    }
+
+    private void tell() throws IOException {
+        Map<String, RegionRole> roles = new LinkedHashMap<>();
+        FailoverEpoch newest = FailoverEpoch.getDefaultInstance();
+        for (String name : nodes.keySet()) {
+            try (Session session = quorum.session(Layout.of(regions, name))) {
+                RegionState own = Regions.status(session).getOwn();
+                roles.put(name, own.getRole());
+                FailoverEpoch known = Regions.epoch(own.getReplication());
+                newest = known.getEpoch() > newest.getEpoch() ? known : newest;
+            }
+        }
+        String primary = newest.getRegion();
+        regions.pointAt(primary);
+        text.println("The regions " + String.join(", ", nodes.keySet()) + " are ready"
+                + (primary.isEmpty() ? "" : "; " + primary + " is the primary") + ". Next, for example:");
+        text.println("  omnirelay mesh replication status");
+        text.println("  omnirelay mesh import samples/lakehouse-mesh.yaml");
+        roles.forEach((name, role) -> {
+            if (role == RegionRole.REGION_ROLE_INVALIDATED) {
+                text.println("  omnirelay mesh replication rejoin " + name);
+            } else if (role == RegionRole.REGION_ROLE_FOLLOWER) {
+                text.println("  omnirelay mesh clusters promote " + name + " --reason drill --ticket CHG-1");
+            }
+        });
+        text.println("  omnirelay quorum down");
+    }
+}
