@@ -2,6 +2,8 @@ package io.meshkit.client;
 
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.client.internal.calls.Backoff;
+import io.meshkit.client.internal.shards.OwnerContext;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.WatchPeersRequest;
@@ -108,12 +110,17 @@ final class Ownership {
 
         @Override
         public long backoffNanos(int round) {
-            return client.retryPolicy().backoffNanos(round);
+            return Backoff.nanos(client.retryPolicy(), round);
         }
 
         @Override
-        public LeaseKeeper keeper() {
-            return client.keeper();
+        public LeaseHandle keep(long id, Duration ttl, long sentNanos, LeaseListener listener) {
+            return client.keeper().keep(id, ttl, sentNanos, listener);
+        }
+
+        @Override
+        public boolean isGoodFor(LeaseHandle lease, long nanos) {
+            return lease.isGoodFor(nanos);
         }
 
         @Override
