@@ -53,6 +53,7 @@ final class RegionChecks {
         Topology topology = new Topology(record);
         check.that(
                         topology.epoch() > 0
+                                && record.getMeta().getVersion() > 0
                                 && topology.region(topology.primary()).isPresent()
                                 && isDistinct(record.getRegionsList(), Region::getName),
                         field,

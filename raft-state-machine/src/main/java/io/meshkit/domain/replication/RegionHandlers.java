@@ -173,6 +173,12 @@ public final class RegionHandlers {
             boolean isSame = Topology.of(context.view()).record().getId().equals(record.getId())
                     && row.getName().equals(self.getName())
                     && row.getNumber() == self.getNumber();
+            if (isSame
+                    && row.getRole() == RegionRole.REGION_ROLE_BACKFILLING
+                    && row.getBackfillId().isEmpty()) {
+                // With a wrong address or principal at first, the right one cannot come by replication.
+                learn(context, record);
+            }
             return isSame ? null : takesPart(context);
         }
         if (new Topology(record).primary().equals(self.getName())) {
@@ -185,13 +191,20 @@ public final class RegionHandlers {
         }
         // Like a restore it replaces all records, rights and policies included.
         context.askAs("Restore", "");
-        context.askAs("GrantAccess", "");
         context.region().row(row(self, record.getScope()).setRole(RegionRole.REGION_ROLE_BACKFILLING));
         context.region()
                 .raise(MeshCounters.newBuilder().setGrant(self.getGrantsAbove()).build());
-        record.getRegionsList().forEach(region -> RegionRecords.bind(context, region));
-        RegionRecords.copy(context, record);
+        learn(context, record);
         return null;
+    }
+
+    private static void learn(CommandContext context, Replication record) {
+        if (record.getMeta().getVersion()
+                > Topology.of(context.view()).record().getMeta().getVersion()) {
+            context.askAs("GrantAccess", "");
+            record.getRegionsList().forEach(region -> RegionRecords.bind(context, region));
+            RegionRecords.copy(context, record);
+        }
     }
 
     /** Sets the quorum's own bindings aside; says why the primary's records cannot take the place of the others. */
