@@ -35,6 +35,7 @@ final class EveryCommand {
             "mesh config patch mesh --patch {\"a\":1}",
             "mesh transact --file TRANSACTION",
             "mesh leaders renew 7",
+            "mesh replication add a --from-context CONTEXT --dry-run",
             "quorum status",
             "quorum hash",
             "quorum transfer-leadership node-2",
@@ -62,6 +63,8 @@ final class EveryCommand {
             "quorum join n --data FILE --server localhost:1",
             "quorum train --data FILE",
             "mesh whoami",
+            "quorum link --data FILE",
+            "mesh clusters failback --yes",
             "mesh shards rebalance watch n.1",
             "mesh config get mesh",
             "mesh config validate --format poor",
@@ -118,6 +121,7 @@ final class EveryCommand {
         List<String> lines = Stream.concat(PARTICULAR.stream(), MORE.stream())
                 .map(line -> line.replace("TRANSACTION", transaction)
                         .replace("BACKUP", backup)
+                        .replace("CONTEXT", directory.resolve("client.yaml").toString())
                         .replace("MESH", mesh)
                         .replace("FILE", file))
                 .toList();

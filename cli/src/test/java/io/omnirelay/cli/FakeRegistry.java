@@ -27,6 +27,7 @@ import io.meshkit.v1.PolicyServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.QuotaServiceGrpc;
 import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.SettingsServiceGrpc;
 import io.meshkit.v1.ShardServiceGrpc;
 import io.meshkit.v1.SnapshotServiceGrpc;
@@ -63,6 +64,7 @@ final class FakeRegistry implements AutoCloseable {
             OwnershipServiceGrpc.getServiceDescriptor(),
             RebalanceServiceGrpc.getServiceDescriptor(),
             SnapshotServiceGrpc.getServiceDescriptor(),
+            ReplicationServiceGrpc.getServiceDescriptor(),
             ConfigServiceGrpc.getServiceDescriptor(),
             VersionServiceGrpc.getServiceDescriptor(),
             AuditServiceGrpc.getServiceDescriptor(),

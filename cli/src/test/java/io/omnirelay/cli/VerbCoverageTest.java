@@ -3,6 +3,11 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.v1.CanIResponse;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
@@ -19,6 +24,7 @@ class VerbCoverageTest {
     private static final List<String> BY_OPTION = List.of(
             "mesh audit list --heads",
             "mesh bootstrap revoke-token --batch b --yes",
+            "mesh clusters promote a --force --dry-run",
             "mesh peers list --watch",
             "mesh clusters list --watch",
             "mesh shards list --watch",
@@ -33,6 +39,23 @@ class VerbCoverageTest {
         TreeSet<String> reached = new TreeSet<>();
         try (FakeRegistry registry = new FakeRegistry(directory)) {
             registry.on("CanI", q -> CanIResponse.newBuilder().setAllowed(true).build());
+            RegionState own = RegionState.newBuilder()
+                    .setRegion("a")
+                    .setPrincipal("p")
+                    .setRole(RegionRole.REGION_ROLE_FOLLOWER)
+                    .build();
+            registry.on(
+                    "ListRegions",
+                    q -> ListRegionsResponse.newBuilder().setRegion("a").build());
+            registry.on(
+                    "GetReplicationStatus",
+                    q -> GetReplicationStatusResponse.newBuilder()
+                            .setOwn(own)
+                            .addRegions(RegionStatus.newBuilder()
+                                    .setRegion("a")
+                                    .setReachable(true)
+                                    .setState(own))
+                            .build());
             Cli cli = new Cli(directory)
                     .with("OMNIRELAY_CONTEXT", registry.context().toString());
             for (EveryCommand.Sample sample : EveryCommand.in(directory)) {
@@ -55,6 +78,10 @@ class VerbCoverageTest {
                         .flatMap(service -> service.getMethods().stream())
                         .map(method -> method.getBareMethodName())
                         .filter(method -> !method.equals("Join") && !method.equals("RenewCertificate"))
+
+                        // What regions ask each other.
+                        .filter(method ->
+                                !method.equals("ExchangeRegionState") && !method.equals("HashReplicatedRecords"))
                         .collect(Collectors.toCollection(TreeSet::new)));
     }
 }

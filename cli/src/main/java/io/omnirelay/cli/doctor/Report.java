@@ -2,6 +2,7 @@ package io.omnirelay.cli.doctor;
 
 import io.omnirelay.cli.doctor.Finding.Result;
 import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Prose;
 import io.omnirelay.cli.output.Visible;
 import java.io.PrintStream;
 import java.util.Arrays;
@@ -13,7 +14,6 @@ import java.util.stream.Collectors;
 
 /** Shows findings: first what is wrong, then what could not be checked, then the rest. */
 public final class Report {
-    private static final int WIDTH = 80;
     private static final String INDENT = "    ";
 
     private Report() {}
@@ -49,34 +49,16 @@ public final class Report {
     }
 
     private static void print(Finding finding, PrintStream out) {
-        wrap(finding.subject() + ", " + finding.check() + ": " + finding.found(), "  ", out);
+        Prose.wrap(finding.subject() + ", " + finding.check() + ": " + finding.found(), "  ", out);
         if (finding.isWarning()) {
-            wrap(finding.check().why(), INDENT, out);
+            Prose.wrap(finding.check().why(), INDENT, out);
             if (!finding.help().isEmpty()) {
-                wrap("Help: " + finding.help() + (finding.command().isEmpty() ? "" : ":"), INDENT, out);
+                Prose.wrap("Help: " + finding.help() + (finding.command().isEmpty() ? "" : ":"), INDENT, out);
             }
             if (!finding.command().isEmpty()) {
                 // On a line of its own, however long, so that it can be copied.
                 out.println(INDENT + "  " + Visible.line(finding.command()));
             }
-        }
-    }
-
-    /** Breaks lines at blanks. */
-    private static void wrap(String text, String indent, PrintStream out) {
-        String begin = indent;
-        for (String paragraph : Visible.lines(text).split("\n")) {
-            StringBuilder line = new StringBuilder(begin);
-            for (String word : paragraph.strip().split(" +")) {
-                if (line.length() + 1 + word.length() > WIDTH
-                        && !line.toString().isBlank()) {
-                    out.println(line);
-                    line = new StringBuilder(indent + "  ");
-                }
-                line.append(line.toString().isBlank() ? "" : " ").append(word);
-            }
-            out.println(line);
-            begin = indent + "  ";
         }
     }
 

@@ -22,6 +22,7 @@ import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Replication;
 import io.meshkit.v1.Revocation;
 import io.meshkit.v1.Role;
 import io.meshkit.v1.Shard;
@@ -130,6 +131,7 @@ public enum RecordKind {
             case IssuingPolicy policy -> policy.getName();
             case Revocation revocation -> revocation.getId();
             case QuorumMemberRecord member -> member.getNode();
+            case Replication replication -> "mesh";
             default ->
                 throw new IllegalArgumentException(
                         message.getDescriptorForType().getFullName());

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterServiceGrpc;
@@ -12,6 +14,7 @@ import io.meshkit.v1.GetClusterResponse;
 import io.meshkit.v1.ListClustersRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PromoteClusterRequest;
+import io.meshkit.v1.PromoteRegionRequest;
 import io.meshkit.v1.UpdateClusterRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -120,21 +123,78 @@ final class ClustersCommand {
                 flags);
     }
 
-    @Command(description = "Makes a passive cluster active. Needs --reason and --ticket.")
+    @Command(
+            description = "Makes a passive cluster active, or a region the primary. Needs --reason and --ticket.",
+            footer = {
+                "",
+                "For a region this is a failover; --dry-run shows its checks. Typed again, it waits for the one that runs."
+            },
+            exitCodeListHeading = "%nExit codes of a failover:%n",
+            exitCodeList = {
+                "0:The region is the primary; of a dry run: it would be.",
+                "6:Refused or aborted.",
+                "9:No answer, and nothing has begun.",
+                "10:The end is not known yet."
+            })
     int promote(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Mixin FailoverFlags failover,
+            @Option(
+                            names = "--force",
+                            description = "Promote a region without the primary: what that has not replicated is lost.")
+                    boolean force,
+            @Mixin Promotion.PauseFlag pause,
             @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                ClusterServiceGrpc.getPromoteClusterMethod(),
-                PromoteClusterRequest.newBuilder()
-                        .setId(id)
-                        .setChangeKind(failover.kind())
-                        .setExpectedFailoverEpoch(failover.expectedEpoch)
-                        .build(),
-                flags,
-                "promote",
-                id);
+        PromoteRegionRequest request = pause.request()
+                .setRegion(id)
+                .setForce(force)
+                .setExpectedFailoverEpoch(failover.expectedEpoch)
+                .build();
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            boolean planned = !force && sessions.isRegion(id);
+            if (request.hasPauseMax() && !planned) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--pause-max is for the planned failover to a region",
+                        "Leave it out.");
+            }
+            if (planned && failover.emergency) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--emergency: " + id + " is a region",
+                        "Leave it out for a failover that loses nothing; if the primary is gone, give --force.");
+            }
+            if (planned || force) {
+                Promotion promotion = new Promotion(mesh, sessions, flags);
+                return force ? promotion.forced(request) : promotion.planned(request);
+            }
+            flags.confirm("promote", id, mesh.streams());
+            mesh.mutate(
+                    sessions.primary(),
+                    ClusterServiceGrpc.getPromoteClusterMethod(),
+                    PromoteClusterRequest.newBuilder()
+                            .setId(id)
+                            .setChangeKind(failover.kind())
+                            .setExpectedFailoverEpoch(failover.expectedEpoch)
+                            .build(),
+                    flags);
+        }
+        return 0;
+    }
+
+    @Command(
+            description =
+                    "Makes the former primary region the primary again, by a planned failover. Needs --reason and --ticket.",
+            footer = {
+                "",
+                "Each failback goes back one failover, also a failback. In scripts, name the region: promote REGION."
+            })
+    int failback(@Mixin Promotion.PauseFlag pause, @Mixin MutationFlags flags) {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            Promotion promotion = new Promotion(mesh, sessions, flags);
+            return promotion.planned(
+                    pause.request().setRegion(promotion.formerPrimary()).build());
+        }
     }
 
     @Command(description = "Makes an active cluster passive. Needs --reason and --ticket.")

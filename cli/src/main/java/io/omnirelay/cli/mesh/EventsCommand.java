@@ -31,7 +31,7 @@ final class EventsCommand implements Callable<Integer> {
             names = "--kind",
             paramLabel = "KIND",
             split = ",",
-            description = "peer, cluster, shard, config, leadership. Default: all.")
+            description = "peer, cluster, shard, config, leadership, replication. Default: all.")
     @Nullable
     List<String> kinds;
 

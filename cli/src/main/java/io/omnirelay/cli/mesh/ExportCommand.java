@@ -100,10 +100,7 @@ final class ExportCommand implements Callable<Integer> {
             }
             out.println(records.hasNext() ? kind.key() + ":" : kind.key() + ": []");
             while (records.hasNext()) {
-                String[] lines = Json.yaml(records.next()).stripTrailing().split("\n", -1);
-                for (int i = 0; i < lines.length; i++) {
-                    out.println((i == 0 ? "  - " : "    ") + lines[i]);
-                }
+                out.println(Json.item(Json.yaml(records.next())));
             }
         }
         out.println(MeshFile.LAST_LINE);

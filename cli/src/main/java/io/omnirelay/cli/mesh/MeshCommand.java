@@ -14,6 +14,7 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Streams.Rows;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
+import java.io.PrintStream;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,7 @@ public final class MeshCommand {
     public static final List<Class<?>> COMMANDS = List.of(
             PeersCommand.class,
             ClustersCommand.class,
+            ReplicationCommand.class,
             ShardsCommand.class,
             WorkersCommand.class,
             ConfigCommand.class,
@@ -125,11 +127,7 @@ public final class MeshCommand {
     <Q extends Message, R extends Message> int view(MethodDescriptor<Q, R> method, Q request, Consumer<R> people) {
         try (Session session = session()) {
             R response = session.call(method, request);
-            switch (global.format()) {
-                case JSON -> streams.out().println(Json.of(response));
-                case YAML -> streams.out().print(Json.yamlOf(response));
-                case TABLE -> people.accept(response);
-            }
+            print(response, () -> people.accept(response));
         }
         return 0;
     }
@@ -184,7 +182,7 @@ public final class MeshCommand {
         return WatchRun.run(this, watched.request(list), true, view);
     }
 
-    private <E extends Message> void document(MethodDescriptor<?, ?> method, Iterator<E> records, Format format) {
+    <E extends Message> void document(MethodDescriptor<?, ?> method, Iterator<E> records, Format format) {
         String name = listName(method);
         if (format == Format.JSON) {
             streams.out().print("{\n  \"" + name + "\": [");
@@ -198,10 +196,7 @@ public final class MeshCommand {
         } else {
             streams.out().println(records.hasNext() ? name + ":" : name + ": []");
             while (records.hasNext() && !streams.out().checkError()) {
-                String[] lines = Json.yamlOf(records.next()).stripTrailing().split("\n", -1);
-                for (int i = 0; i < lines.length; i++) {
-                    streams.out().println((i == 0 ? "  - " : "    ") + lines[i]);
-                }
+                streams.out().println(Json.item(Json.yamlOf(records.next())));
             }
         }
     }
@@ -260,10 +255,20 @@ public final class MeshCommand {
 
     /** Shows the response of a mutation. */
     void shown(MethodDescriptor<?, ?> method, Message response) {
+        print(response, () -> summary(done(method), response));
+    }
+
+    /** Where text for people goes: apart from what programs read. */
+    PrintStream text() {
+        return global.format() == Format.TABLE ? streams.out() : streams.err();
+    }
+
+    /** @param people shows the response to people; programs see all of it */
+    void print(Message response, Runnable people) {
         switch (global.format()) {
             case JSON -> streams.out().println(Json.of(response));
             case YAML -> streams.out().print(Json.yamlOf(response));
-            case TABLE -> summary(done(method), response);
+            case TABLE -> people.run();
         }
     }
 
@@ -323,7 +328,7 @@ public final class MeshCommand {
         return noun + " " + Visible.line(RecordKind.nameOf(record)) + ": ";
     }
 
-    private static String outcome(String done, MutationResult result) {
+    static String outcome(String done, MutationResult result) {
         if (result.getDryRun()) {
             return result.getChanged() ? "dry run, would change" : "dry run, would not change";
         }

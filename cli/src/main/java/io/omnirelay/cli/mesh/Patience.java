@@ -49,6 +49,11 @@ final class Patience {
         progress.clear();
     }
 
+    /** Makes room for a line that stays. */
+    void clearLine() {
+        progress.clear();
+    }
+
     boolean isStopped() {
         return stopped.getCount() == 0;
     }

@@ -2,12 +2,18 @@ package io.omnirelay.cli.mesh;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverEpoch;
+import io.meshkit.v1.FailoverStep;
 import io.meshkit.v1.GetReplicationStatusRequest;
 import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Reads what a quorum knows about the regions. */
 public final class Regions {
@@ -39,5 +45,44 @@ public final class Regions {
                 ErrorCode.PRECONDITION_FAILED,
                 "this quorum takes part in no replication",
                 "Make it the first region: omnirelay mesh replication start REGION");
+    }
+
+    static boolean runs(Failover failover) {
+        return failover.getStep() == FailoverStep.FAILOVER_STEP_WRITES_STOPPED
+                || failover.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER;
+    }
+
+    /** What needs an operator's attention, in sentences. */
+    public static List<String> warnings(GetReplicationStatusResponse status) {
+        List<String> warnings = new ArrayList<>();
+        for (RegionStatus region : status.getRegionsList()) {
+            String name = region.getRegion();
+            RegionState state = region.getState();
+            if (!region.getReachable()) {
+                warnings.add(name + " does not answer: " + region.getProblem());
+            } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
+                warnings.add(name + " is invalidated, with " + changes(state.getLostRecords())
+                        + " that the primary lacks: omnirelay mesh replication rejoin " + name);
+            } else if (!state.getTrouble().isEmpty()) {
+                warnings.add(name + ": " + state.getTrouble());
+            } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
+                warnings.add(name + " still copies the records, and cannot take over yet");
+            } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
+                warnings.add(name + " does not follow: add it again, or remove it");
+            }
+        }
+        if (seen(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
+            warnings.add(
+                    status.getOwn().getRegion() + " was removed, and is read-only: omnirelay mesh replication leave");
+        }
+        if (status.getOwn().getReplication().getFenced()) {
+            warnings.add("writes are fenced: omnirelay mesh replication unfence");
+        }
+        warnings.addAll(status.getDriftList());
+        return warnings;
+    }
+
+    static String changes(long count) {
+        return count + (count == 1 ? " change" : " changes");
     }
 }

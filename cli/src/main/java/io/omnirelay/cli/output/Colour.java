@@ -21,7 +21,17 @@ public enum Colour {
     /** The colour for a state's short name: green if it works, yellow if it is in transition, red if it is gone. */
     public static Colour ofState(String state) {
         return switch (state) {
-            case "active", "alive", "leader", "ready", "up", "steady", "completed", "done", "held" -> GREEN;
+            case "active",
+                    "alive",
+                    "leader",
+                    "ready",
+                    "up",
+                    "steady",
+                    "completed",
+                    "done",
+                    "held",
+                    "primary",
+                    "equal" -> GREEN;
             case "cordoned",
                     "draining",
                     "drained",
@@ -30,8 +40,9 @@ public enum Colour {
                     "maintenance",
                     "candidate",
                     "retiring",
-                    "moving" -> YELLOW;
-            case "left", "quarantined", "disabled", "down", "diverged", "failed" -> RED;
+                    "moving",
+                    "backfilling" -> YELLOW;
+            case "left", "quarantined", "disabled", "down", "diverged", "failed", "invalidated" -> RED;
             default -> NONE;
         };
     }

@@ -7,11 +7,14 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.function.Consumer;
 
 /** A file that a command writes: it appears whole or not at all, and a failure leaves the old file in place. */
@@ -44,6 +47,34 @@ public final class OutputFile {
                     ErrorCode.INVALID_REQUEST,
                     "cannot write " + file + ": " + FileTrouble.reason(e),
                     "What was there before is unchanged.",
+                    e);
+        }
+    }
+
+    /**
+     * As {@link #write}, for the only copy of something: replaces no file, is for its owner alone, and its name is on disk, too.
+     *
+     * @throws RegistryException ALREADY_EXISTS, or INVALID_REQUEST if the file cannot be written
+     */
+    public static void create(Path file, Consumer<PrintStream> content) {
+        try {
+            Files.createFile(file, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            try {
+                write(file, content);
+            } catch (RuntimeException e) {
+                Files.delete(file);
+                throw e;
+            }
+            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+                directory.force(true);
+            }
+        } catch (FileAlreadyExistsException e) {
+            throw RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " exists already", "Name a new file.", e);
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot write " + file + ": " + FileTrouble.reason(e),
+                    "Name another file.",
                     e);
         }
     }

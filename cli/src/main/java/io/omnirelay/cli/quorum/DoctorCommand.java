@@ -8,6 +8,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.MeantQuorum;
@@ -17,6 +18,7 @@ import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.doctor.Finding.Result;
 import io.omnirelay.cli.doctor.Report;
 import io.omnirelay.cli.mesh.GlobalOptions;
+import io.omnirelay.cli.mesh.Regions;
 import io.omnirelay.cli.mesh.Session;
 import io.omnirelay.cli.mesh.Without;
 import io.omnirelay.cli.output.Format;
@@ -144,7 +146,34 @@ public final class DoctorCommand implements Callable<Integer> {
                     .distinct()
                     .forEach(warning -> findings.add(Check.ACCESS.warning("quorum", warning, "")));
             udp(session, view);
+            if (view.ready()) {
+                regions(session);
+            }
             return view.ready();
+        }
+    }
+
+    private void regions(Session session) {
+        GetReplicationStatusResponse status;
+        try {
+            status = Regions.status(session);
+        } catch (RegistryException e) {
+            // A server that is too old to know of regions refuses for good.
+            if (e.code().retryable()) {
+                findings.add(Check.REPLICATION.unknown("quorum", e.detail().getMessage()));
+            }
+            return;
+        }
+        String region = status.getOwn().getRegion();
+        if (region.isEmpty()) {
+            return;
+        }
+        List<String> warnings = Regions.warnings(status);
+        warnings.forEach(warning -> findings.add(Check.REPLICATION
+                .warning(region, warning, "see all regions")
+                .with("omnirelay mesh replication status")));
+        if (warnings.isEmpty()) {
+            findings.add(Check.REPLICATION.well(region, "all regions answer, and follow the primary"));
         }
     }
 

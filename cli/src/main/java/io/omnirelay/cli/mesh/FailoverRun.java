@@ -1,0 +1,183 @@
+package io.omnirelay.cli.mesh;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationMutationResponse;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Sees one failover to its end. The quorums go on without it, so a lost answer decides nothing: it asks both sides
+ * what has happened, and repeats the request under the same id while neither knows of it. Not thread-safe.
+ */
+final class FailoverRun {
+    /** Beyond the pause that is allowed: time for an election on each side. */
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
+    private final MeshCommand mesh;
+    private final RegionSessions sessions;
+    private final Session asked;
+    private final Duration limit;
+    private final Patience patience;
+    private final PromoteRegionRequest request;
+    private final ReplicationMutationResponse.Builder known = ReplicationMutationResponse.newBuilder();
+    private MutationOptions options = MutationOptions.getDefaultInstance();
+    private String id = "";
+
+    /** @param asked the primary; of a forced failover the target */
+    FailoverRun(MeshCommand mesh, RegionSessions sessions, Session asked, PromoteRegionRequest request) {
+        this.mesh = mesh;
+        this.sessions = sessions;
+        this.asked = asked;
+        this.request = request;
+        this.limit = mesh.global()
+                .settings(GRACE)
+                .deadline()
+                .plusSeconds(request.getPauseMax().getSeconds());
+        // Its own limit would read as a refusal, so ours comes first.
+        this.patience = new Patience(mesh.streams(), limit.multipliedBy(10));
+    }
+
+    /**
+     * @return the answer, with the record as it is when the failover is done
+     * @throws RegistryException PRECONDITION_FAILED if it is refused or aborted, DEADLINE_EXCEEDED if its end is unknown
+     */
+    ReplicationMutationResponse begin(MutationOptions given) {
+        id = given.getRequestId().isEmpty() ? UUID.randomUUID().toString() : given.getRequestId();
+        options = given.toBuilder().setRequestId(id).build();
+        try {
+            send();
+        } catch (RegistryException e) {
+            if (e.detail().getApplied() != ErrorDetail.Applied.APPLIED_UNKNOWN) {
+                throw e;
+            }
+            say("No answer came; asking what has happened.");
+        }
+        return await();
+    }
+
+    /** As {@link #begin}, for one that runs. */
+    ReplicationMutationResponse attach(Replication running) {
+        id = running.getFailover().getId();
+        learn(running);
+        return await();
+    }
+
+    private void send() {
+        ReplicationMutationResponse answer =
+                asked.call(ReplicationServiceGrpc.getPromoteRegionMethod(), request, options);
+        known.setResult(answer.getResult()).clearChecks().addAllChecks(answer.getChecksList());
+        if (answer.getReplication().hasFailover()) {
+            id = answer.getReplication().getFailover().getId();
+            learn(answer.getReplication());
+        }
+    }
+
+    private Failover failover() {
+        return known.getReplication().getFailover();
+    }
+
+    private boolean hasEnded() {
+        return known.hasReplication() && !Regions.runs(failover());
+    }
+
+    private ReplicationMutationResponse await() {
+        long begunNanos = System.nanoTime();
+        patience.await(() -> {
+            if (hasEnded() || System.nanoTime() - begunNanos > limit.toNanos()) {
+                return Optional.empty();
+            }
+            look();
+            String text = "waiting for " + request.getRegion() + " to take over";
+            return hasEnded() ? Optional.empty() : Optional.of(new Patience.Missing(text, text));
+        });
+        if (!hasEnded()) {
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "the end of the failover to " + request.getRegion() + " is not known yet",
+                    "The regions go on by themselves: see `omnirelay mesh replication status`, or repeat this to wait again.");
+        }
+        if (failover().getStep() == FailoverStep.FAILOVER_STEP_ABORTED) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "aborted: " + failover().getTo() + " did not catch up in time; "
+                            + failover().getFrom() + " stays the primary",
+                    "Nothing was lost. See `omnirelay mesh replication status`, or allow more with --pause-max.");
+        }
+        return known.build();
+    }
+
+    private void look() {
+        GetReplicationStatusResponse status = status();
+        learn(status.getOwn().getReplication());
+        learn(Regions.seen(status, request.getRegion()).getState().getReplication());
+        if (!known.hasReplication()) {
+            send();
+        }
+    }
+
+    private GetReplicationStatusResponse status() {
+        try {
+            return Regions.status(asked);
+        } catch (RegistryException e) {
+            if (!e.code().retryable()) {
+                throw e;
+            }
+            try {
+                return Regions.status(sessions.of(request.getRegion()));
+            } catch (RegistryException atTarget) {
+                // A token counts in one region only: the target's refusal says nothing about the failover.
+                e.addSuppressed(atTarget);
+                throw e;
+            }
+        }
+    }
+
+    private void learn(Replication seen) {
+        Failover now = seen.getFailover();
+        if (hasEnded()) {
+            return;
+        }
+        if (!now.getId().equals(id)) {
+            if (known.hasReplication()
+                    && Regions.epoch(seen).getEpoch()
+                            > Regions.epoch(known.getReplication()).getEpoch()) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "another failover has come since: " + ReplicationTexts.summary(seen),
+                        "See both: omnirelay mesh audit list --kind replication");
+            }
+            return;
+        }
+        if (now.getStepValue() <= failover().getStepValue()) {
+            return;
+        }
+        if (!now.getForced() && !known.hasReplication()) {
+            say("Writes have stopped in " + now.getFrom() + ".");
+        }
+        if (!now.getForced() && isHandedOver(now) && !isHandedOver(failover())) {
+            say(now.getTo() + " has the last change; " + now.getFrom() + " has handed over.");
+        }
+        known.setReplication(seen);
+    }
+
+    private static boolean isHandedOver(Failover failover) {
+        return failover.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER
+                || failover.getStep() == FailoverStep.FAILOVER_STEP_DONE;
+    }
+
+    private void say(String step) {
+        patience.clearLine();
+        mesh.text().println(step);
+        mesh.streams().flush();
+    }
+}
