@@ -80,6 +80,7 @@
     <!-- Libraries -->
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
+    <axe-core.version>4.6.3</axe-core.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -108,6 +109,7 @@
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <nullaway.version>0.14.3</nullaway.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
+    <opentelemetry-proto.version>1.7.0-alpha</opentelemetry-proto.version>
     <opentelemetry-semconv.version>1.45.0</opentelemetry-semconv.version>
     <picocli.version>4.7.7</picocli.version>
     <!-- Behind on purpose, as protoc.version. -->
@@ -363,6 +365,11 @@
         </exclusions>
       </dependency>
       <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>axe-core</artifactId>
+        <version>${axe-core.version}</version>
+      </dependency>
+      <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${snakeyaml.version}</version>
@@ -384,6 +391,11 @@
         <version>${opentelemetry.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.opentelemetry.proto</groupId>
+        <artifactId>opentelemetry-proto</artifactId>
+        <version>${opentelemetry-proto.version}</version>
       </dependency>
       <dependency>
         <groupId>io.opentelemetry.semconv</groupId>

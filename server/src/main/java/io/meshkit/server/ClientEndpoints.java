@@ -1,5 +1,6 @@
 package io.meshkit.server;
 
+import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.meshkit.server.access.AccessInterceptor;
@@ -7,6 +8,7 @@ import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.observe.RequestObserver;
 import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.tracing.Tracing;
 import io.omnirelay.transport.Cors;
 import io.omnirelay.transport.OmniRelayServer;
 import io.omnirelay.transport.Route;
@@ -16,6 +18,7 @@ import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.policy.PolicyGate;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
@@ -47,6 +50,7 @@ final class ClientEndpoints implements AutoCloseable {
             List<ServerServiceDefinition> services,
             PolicyGate policy,
             AccessInterceptor access,
+            Tracing tracing,
             RequestObserver observer,
             AdmissionInterceptor admission,
             List<Route> routes,
@@ -54,6 +58,10 @@ final class ClientEndpoints implements AutoCloseable {
             Executor executor)
             throws IOException {
         ServerConfig config = live.get();
+        // Only calls that pass the policy and then the access check are traced and observed, with their principal.
+        List<ServerInterceptor> chain = new ArrayList<>(List.of(policy, access));
+        chain.addAll(tracing.ofClients());
+        chain.addAll(List.of(observer, admission));
         OmniRelayServer.Builder builder = OmniRelayServer.builder()
                 .host(config.listen().host())
                 .httpsPort(config.listen().httpsPort())
@@ -72,9 +80,7 @@ final class ClientEndpoints implements AutoCloseable {
                 .reflectionGuard(policy)
                 .sessionGuard(access)
                 .services(services.stream()
-                        // Only calls that pass the policy and then the access check are observed, with their principal.
-                        .map(service ->
-                                ServerInterceptors.interceptForward(service, policy, access, observer, admission))
+                        .map(service -> ServerInterceptors.interceptForward(service, chain))
                         .toList());
         routes.forEach(route -> builder.route(policy.guarded(route)));
         OmniRelayServer server = builder.start();

@@ -177,6 +177,7 @@ final class ClientService {
                                         .toList(),
                                 clients.gate(),
                                 new AccessInterceptor(authenticator, Contract.rules()),
+                                node.tracing(),
                                 new RequestObserver(
                                         node.metrics(),
                                         node.liveNumber(

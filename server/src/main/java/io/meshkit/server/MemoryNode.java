@@ -68,14 +68,15 @@ final class MemoryNode implements AutoCloseable {
             throws ConfigException, IOException {
         NodeContext node = NodeContext.open(new LiveConfig(config), version, closing);
         SecretFiles.createDirectories(config.dataDirectory());
-        AppliedEntries entries = new AppliedEntries(new EntryMetrics(node.metrics()));
+        AppliedEntries entries = new AppliedEntries(
+                new EntryMetrics(node.metrics()), node.tracing().applied());
         MemoryReplica replica = closing.add(
                 "replica",
                 new MemoryReplica(
                         QuorumMembers.of(config.self()),
                         RaftLimits.defaults(),
                         store,
-                        RegistryState::replicated,
+                        () -> node.tracing().around(RegistryState.replicated()),
                         entries,
                         FatalHandler.HALT,
                         clockMs));

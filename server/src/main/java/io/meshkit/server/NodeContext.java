@@ -7,6 +7,7 @@ import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.observe.TlsControl;
 import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.tracing.Tracing;
 import io.omnirelay.transport.tls.TlsWatcher;
 import io.omnirelay.transport.tls.WatchedTls;
 import java.time.InstantSource;
@@ -35,6 +36,7 @@ record NodeContext(
         Principals principals,
         TlsWatcher certificates,
         MetricRegistry metrics,
+        Tracing tracing,
         ExecutorService executor,
         Closing closing) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
@@ -59,6 +61,7 @@ record NodeContext(
                 accessFile(config),
                 closing.add("certificates", new TlsWatcher(InstantSource.system())),
                 new MetricRegistry(),
+                closing.add("tracing", Tracing.open(config, version)),
                 executor,
                 closing);
     }

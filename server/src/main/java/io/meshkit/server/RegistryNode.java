@@ -92,9 +92,12 @@ final class RegistryNode implements AutoCloseable {
             MemberReturn.checkData(replicaConfig, members.directory(), members.calls());
             MemberWatch.checkStart(config, members.directory(), members.calls());
         });
-        AppliedEntries entries = new AppliedEntries(members.standing(), new EntryMetrics(node.metrics()));
+        AppliedEntries entries = new AppliedEntries(
+                members.standing(),
+                new EntryMetrics(node.metrics()),
+                node.tracing().applied());
         RatisReplica replica =
-                start.step("store and Raft", () -> replica(replicaConfig, config, members, entries, fatal, closing));
+                start.step("store and Raft", () -> replica(replicaConfig, node, members, entries, fatal));
         DiskGate disk = node.diskGate();
         MemberWatch memberWatch =
                 start.step("members", () -> watchMembers(replicaConfig, node, replica, members, disk, fatal));
@@ -120,23 +123,23 @@ final class RegistryNode implements AutoCloseable {
     /** Recovers the store, and takes part in Raft from now on. */
     private static RatisReplica replica(
             ReplicaConfig replicaConfig,
-            ServerConfig config,
+            NodeContext node,
             MemberLinks members,
             AppliedEntries entries,
-            FatalHandler fatal,
-            Closing closing)
+            FatalHandler fatal)
             throws StartupException {
-        return closing.add(
-                "replica",
-                RatisReplica.start(
-                        replicaConfig,
-                        new ReplicaParts(
-                                RegistryState.replicated(),
-                                ReplicaConfigs.opener(config.storage()),
-                                members.calls(),
-                                entries,
-                                fatal,
-                                System::currentTimeMillis)));
+        return node.closing()
+                .add(
+                        "replica",
+                        RatisReplica.start(
+                                replicaConfig,
+                                new ReplicaParts(
+                                        node.tracing().around(RegistryState.replicated()),
+                                        ReplicaConfigs.opener(node.config().storage()),
+                                        members.calls(),
+                                        entries,
+                                        fatal,
+                                        System::currentTimeMillis)));
     }
 
     private static MemberWatch watchMembers(
@@ -185,6 +188,7 @@ final class RegistryNode implements AutoCloseable {
                                         new LeaseNodeService(answers.leases()),
                                         new MemberNodeService(
                                                 answers.replica(), answers.members(), answers.upgrades(), renewals)),
+                                node.tracing(),
                                 node.executor()));
         node.closing()
                 .add(

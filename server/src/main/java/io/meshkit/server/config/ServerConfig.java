@@ -53,6 +53,7 @@ public record ServerConfig(
         Journal journal,
         Log log,
         boolean formerMetricNames,
+        @Nullable Traces traces,
         Admission admission,
         Denials denials,
         @Nullable Jwt jwt,
@@ -167,6 +168,8 @@ public record ServerConfig(
             long refreshIntervalMs,
             long staleMaxMs) {}
 
+    public record Traces(URI endpoint, long sampledPerMillion) {}
+
     public record Log(String level, Path directory, long fileBytesMax, int filesMax) {}
 
     public ServerConfig {
@@ -219,6 +222,7 @@ public record ServerConfig(
                 JournalSettings.of(values),
                 LogSettings.of(values),
                 values.on("metrics.former-names"),
+                TracingSettings.of(values, problems),
                 AdmissionSettings.of(values),
                 DenialSettings.of(values),
                 AuthenticationSettings.of(values, problems),

@@ -2,6 +2,7 @@ package io.meshkit.server.node;
 
 import io.grpc.Context;
 import io.grpc.Status;
+import io.grpc.stub.AbstractStub;
 import io.grpc.stub.StreamObserver;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -33,6 +34,7 @@ import io.meshkit.raft.Starts;
 import io.meshkit.server.bootstrap.RenewalCalls;
 import io.meshkit.server.disk.DiskCalls;
 import io.meshkit.server.members.MemberCalls;
+import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderCalls;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
@@ -224,7 +226,8 @@ public final class GrpcPeerRpc
     }
 
     /** The answer of a unary call; fails only with RegistryException. */
-    static <S, T> CompletableFuture<T> call(Supplier<S> stub, BiConsumer<S, StreamObserver<T>> method) {
+    static <S extends AbstractStub<S>, T> CompletableFuture<T> call(
+            Supplier<S> stub, BiConsumer<S, StreamObserver<T>> method) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         StreamObserver<T> observer = new StreamObserver<>() {
             private @Nullable T value;
@@ -249,7 +252,8 @@ public final class GrpcPeerRpc
         // Not in the context of the current call: others may wait for the same answer, which must not be cancelled when
         // that call ends. The stub has its own deadline.
         try {
-            Context.ROOT.run(() -> method.accept(stub.get(), observer));
+            CallTrace trace = CallTrace.current();
+            Context.ROOT.run(() -> method.accept(trace.along(stub.get()), observer));
         } catch (RegistryException e) {
             answer.completeExceptionally(e);
         }

@@ -5,6 +5,7 @@ import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.tracing.Tracing;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderLog;
 import io.meshkit.server.verbs.status.QuorumStatus;
@@ -40,6 +41,7 @@ public final class NodeServer implements AutoCloseable {
             LeaderLog log,
             LongSupplier checkpointBytesPerSecond,
             List<BindableService> more,
+            Tracing tracing,
             Executor executor)
             throws IOException {
         Path workDirectory = config.dataDirectory().resolve("sending");
@@ -53,9 +55,11 @@ public final class NodeServer implements AutoCloseable {
                 .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
                 .maxInboundMessageSize(NodeService.MESSAGE_BYTES_MAX)
-                .intercept(new NodeGate(replica, standing))
                 .addService(new NodeService(replica, leadership, status, checkpoints, log));
         more.forEach(builder::addService);
+        tracing.ofMembers().forEach(builder::intercept);
+        // Added last, so it runs first.
+        builder.intercept(new NodeGate(replica, standing));
         Server server = builder.build();
         try {
             return new NodeServer(server.start());

@@ -12,6 +12,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.meshkit.domain.Commands;
 import io.meshkit.server.access.Principal;
+import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.ReadInfo;
 import io.omnirelay.transport.Errors;
@@ -64,6 +65,7 @@ public final class RequestObserver implements ServerInterceptor {
 
     private final class Observed<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final long startedNanos = System.nanoTime();
+        private final String traceId = CallTrace.current().id();
         private final @Nullable Principal principal;
         private volatile @Nullable Object request;
         private volatile @Nullable Object response;
@@ -125,6 +127,9 @@ public final class RequestObserver implements ServerInterceptor {
             String requestId = requestId(request);
             if (!requestId.isEmpty()) {
                 event = event.addKeyValue("request_id", requestId);
+            }
+            if (!traceId.isEmpty()) {
+                event = event.addKeyValue("trace_id", traceId);
             }
             long revision = revision(response);
             if (revision >= 0) {

@@ -4,6 +4,7 @@ import io.grpc.BindableService;
 import io.meshkit.server.access.AdminHorizon;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.tracing.Tracing;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.Barrier;
@@ -50,6 +51,7 @@ final class NodePorts {
                 new LeaderLog(replica, disk),
                 () -> config.limits().checkpointBytesPerSecond(),
                 services,
+                Tracing.OFF,
                 executor);
     }
 }

@@ -72,8 +72,9 @@ class MetricFamiliesTest {
                 the id of a member, or for the parts of a timer. Other numbers of the Raft library have only their former names.
 
                 """
-                + section("Replication", RaftFamilies.ALL)
+                + section("Raft", RaftFamilies.ALL)
                 + section("Records, disk, leases, shards and watches", StateFamilies.ALL)
+                + section("Regions", RegionFamilies.ALL)
                 + section("Calls, access, certificates and transport", CallFamilies.ALL);
     }
 

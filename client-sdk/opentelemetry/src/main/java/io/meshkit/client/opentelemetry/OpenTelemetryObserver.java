@@ -22,8 +22,8 @@ import io.opentelemetry.context.propagation.TextMapPropagator;
  * Makes a span of each call, below the span in which it is made; give it to {@code MeshKitClient.builder().observer(…)}.
  *
  * <p>Names and attributes are those of OpenTelemetry's conventions for RPC. {@code meshkit.node}, {@code meshkit.attempts}
- * and {@code meshkit.error_code} say what those have no words for. The context goes along in the call's headers, for what
- * is between client and node; the nodes themselves make no spans. What the client calls for itself has none either.
+ * and {@code meshkit.error_code} say what those have no words for. The context goes along in the call's headers, and nodes
+ * with {@code tracing.endpoint} continue the trace. What the client calls for itself has no span.
  */
 public final class OpenTelemetryObserver implements ClientObserver {
     private static final AttributeKey<String> SYSTEM = AttributeKey.stringKey("rpc.system.name");

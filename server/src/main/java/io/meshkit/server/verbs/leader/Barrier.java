@@ -2,6 +2,7 @@ package io.meshkit.server.verbs.leader;
 
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import java.util.Objects;
@@ -48,6 +49,10 @@ public final class Barrier {
      * @throws io.meshkit.api.RegistryException NO_LEADER, NO_QUORUM, LEADERSHIP_LOST, DEADLINE_EXCEEDED
      */
     public Confirmed confirm(Deadline deadline) {
+        return CallTrace.current().step("read barrier", () -> pass(deadline));
+    }
+
+    private Confirmed pass(Deadline deadline) {
         return retry.run(deadline, attempt -> {
             long startedNanos = System.nanoTime();
             long index = attempt.await(indexFrom(attempt.leader(), deadline));

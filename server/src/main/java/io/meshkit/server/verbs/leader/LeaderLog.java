@@ -2,6 +2,7 @@ package io.meshkit.server.verbs.leader;
 
 import io.meshkit.raft.Replica;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import java.util.concurrent.CompletableFuture;
@@ -27,6 +28,6 @@ public record LeaderLog(Replica replica, DiskGate disk, Runnable regionGate) {
     public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
         disk.check(command);
         regionGate.run();
-        return replica.propose(command, deadlineMs);
+        return CallTrace.current().proposing(command, () -> replica.propose(command, deadlineMs));
     }
 }

@@ -1,0 +1,56 @@
+package io.meshkit.server.config;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The settings of traces. */
+final class TracingSettings {
+    private static final String ENDPOINT = "tracing.endpoint";
+    private static final String SAMPLED = "tracing.sampled-per-million";
+
+    private TracingSettings() {}
+
+    static final List<Setting> ALL = List.of(
+            Setting.text(
+                    ENDPOINT,
+                    "",
+                    "Where spans are sent, by OTLP over HTTP: `http://localhost:4318`. Without a path, `/v1/traces` is"
+                            + " added. Empty: no tracing."),
+            Setting.number(
+                            SAMPLED,
+                            "calls",
+                            0,
+                            0,
+                            1_000_000,
+                            "How many of a million calls without a `traceparent` are traced. For a call with one, its caller has decided.")
+                    .zero("only callers begin traces"));
+
+    static ServerConfig.@Nullable Traces of(Effective values, List<String> problems) {
+        String text = values.text(ENDPOINT);
+        if (text.isEmpty()) {
+            return null;
+        }
+        URI endpoint = endpoint(text);
+        if (endpoint == null) {
+            // Not quoted: it may hold a password.
+            problems.add(ENDPOINT + ": must be an http or https address without a user, such as http://localhost:4318");
+            return null;
+        }
+        return new ServerConfig.Traces(endpoint, values.number(SAMPLED));
+    }
+
+    private static @Nullable URI endpoint(String text) {
+        try {
+            URI uri = new URI(text);
+            boolean isHttp = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
+            if (!isHttp || uri.getHost() == null || uri.getUserInfo() != null || uri.getPort() > 65_535) {
+                return null;
+            }
+            return uri.getPath().length() > 1 ? uri : uri.resolve("/v1/traces");
+        } catch (URISyntaxException e) {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.meshkit.server.tracing;
+
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.LogPosition;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.LogEntry;
+import io.opentelemetry.api.trace.Span;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The spans of a command in the leader's log: "commit" from its proposal until its entry's apply begins, and "apply" until
+ * that is in the store. The log holds no trace, so a command is recognised by its request id.
+ *
+ * <p>Thread: {@link #follow} any number, the rest the apply thread.
+ */
+final class LogSpans implements ApplyListener {
+    private final Spans spans;
+    private final Map<String, Proposed> proposed = new ConcurrentHashMap<>();
+    private final List<Span> applying = new ArrayList<>();
+
+    private record Proposed(Command command, Span parent, Span commit) {}
+
+    LogSpans(Spans spans) {
+        this.spans = spans;
+    }
+
+    CompletableFuture<CommandOutcome> follow(
+            Span parent, Command command, Supplier<CompletableFuture<CommandOutcome>> proposal) {
+        String id = Commands.requestId(command);
+        Proposed mine =
+                new Proposed(command, parent, spans.step(parent, "commit").setAttribute("meshkit.request_id", id));
+        // Of two with one id at the same time, the second has only a "commit", which lasts until its outcome.
+        proposed.putIfAbsent(id, mine);
+        try {
+            CompletableFuture<CommandOutcome> outcome = proposal.get();
+            outcome.whenComplete((result, failure) -> forget(id, mine, failure));
+            return outcome;
+        } catch (RuntimeException e) {
+            forget(id, mine, e);
+            throw e;
+        }
+    }
+
+    private void forget(String id, Proposed command, @Nullable Throwable failure) {
+        proposed.remove(id, command);
+        Spans.endStep(command.commit(), failure);
+    }
+
+    void applying(LogEntry entry, LogPosition position) {
+        if (proposed.isEmpty()) {
+            return;
+        }
+        for (Command command : entry.getCommandsList()) {
+            String id = Commands.requestId(command);
+            Proposed found = proposed.get(id);
+            if (found != null && found.command().equals(command) && proposed.remove(id, found)) {
+                found.commit().end();
+                applying.add(spans.step(found.parent(), "apply")
+                        .setAttribute("meshkit.term", position.term())
+                        .setAttribute("meshkit.log_index", position.index())
+                        .setAttribute("meshkit.entry_commands", entry.getCommandsCount()));
+            }
+        }
+    }
+
+    @Override
+    public void applied(long index, Applied applied) {
+        endApply();
+    }
+
+    @Override
+    public void replaced(long index) {
+        endApply();
+    }
+
+    private void endApply() {
+        applying.forEach(Span::end);
+        applying.clear();
+    }
+}

@@ -1,0 +1,81 @@
+package io.meshkit.server.tracing;
+
+import io.grpc.ServerInterceptor;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.raft.StateFunction;
+import io.meshkit.server.config.ServerConfig;
+import io.opentelemetry.exporter.otlp.http.trace.OtlpHttpSpanExporter;
+import io.opentelemetry.sdk.resources.Resource;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.export.BatchSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
+import io.opentelemetry.sdk.trace.samplers.Sampler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** Tracing that is on: spans go to a collector in the background, and are dropped when it does not keep up. */
+final class OtlpTracing implements Tracing {
+    private static final int QUEUED_SPANS_MAX = 8_192;
+    private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
+
+    /** A collector that is away must not hold up a restart. */
+    private static final long CLOSE_MS = 2_000;
+
+    private final SdkTracerProvider provider;
+    private final Spans spans;
+    private final LogSpans log;
+
+    private OtlpTracing(SdkTracerProvider provider, String version) {
+        this.provider = provider;
+        this.spans = new Spans(provider.get("io.meshkit.server", version));
+        this.log = new LogSpans(spans);
+    }
+
+    static Tracing open(ServerConfig config, ServerConfig.Traces traces, String version) {
+        Resource node = Resource.getDefault().toBuilder()
+                .put("service.name", "meshkit-registry")
+                .put("service.namespace", config.clusterName())
+                .put("service.instance.id", config.node())
+                .put("service.version", version)
+                .build();
+        SpanExporter exporter = OtlpHttpSpanExporter.builder()
+                .setEndpoint(traces.endpoint().toString())
+                .build();
+        return new OtlpTracing(
+                SdkTracerProvider.builder()
+                        .setResource(node)
+                        .setSampler(Sampler.parentBased(Sampler.traceIdRatioBased(traces.sampledPerMillion() / 1e6)))
+                        .addSpanProcessor(BatchSpanProcessor.builder(exporter)
+                                .setMaxQueueSize(QUEUED_SPANS_MAX)
+                                .setScheduleDelay(SEND_INTERVAL)
+                                .build())
+                        .build(),
+                version);
+    }
+
+    @Override
+    public List<ServerInterceptor> ofClients() {
+        return List.of(new ServedSpans(spans, log, true));
+    }
+
+    @Override
+    public List<ServerInterceptor> ofMembers() {
+        return List.of(new ServedSpans(spans, log, false));
+    }
+
+    @Override
+    public StateFunction around(StateFunction state) {
+        return new TracedState(state, log);
+    }
+
+    @Override
+    public ApplyListener applied() {
+        return log;
+    }
+
+    @Override
+    public void close() {
+        provider.shutdown().join(CLOSE_MS, TimeUnit.MILLISECONDS);
+    }
+}

@@ -1,0 +1,75 @@
+package io.meshkit.server.tracing;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.Context;
+import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
+import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.stub.AbstractStub;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanKind;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/** A call that is traced: what it does becomes spans below {@code parent}. */
+record SampledCall(Spans spans, LogSpans log, Span parent) implements CallTrace, ClientInterceptor {
+    @Override
+    public String id() {
+        return parent.getSpanContext().getTraceId();
+    }
+
+    @Override
+    public <T> T step(String name, Supplier<T> work) {
+        Span span = spans.step(parent, name);
+        Context within = Context.current().withValue(KEY, new SampledCall(spans, log, span));
+        Context before = within.attach();
+        try {
+            T result = work.get();
+            span.end();
+            return result;
+        } catch (RuntimeException e) {
+            Spans.endStep(span, e);
+            throw e;
+        } finally {
+            within.detach(before);
+        }
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> proposing(
+            Command command, Supplier<CompletableFuture<CommandOutcome>> proposal) {
+        return log.follow(parent, command, proposal);
+    }
+
+    @Override
+    public <S extends AbstractStub<S>> S along(S stub) {
+        return stub.withInterceptors(this);
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
+            @Override
+            public void start(ClientCall.Listener<R> listener, Metadata headers) {
+                Span span = spans.call(parent, SpanKind.CLIENT, method);
+                Spans.write(span, headers);
+                super.start(
+                        new SimpleForwardingClientCallListener<>(listener) {
+                            @Override
+                            public void onClose(Status status, Metadata trailers) {
+                                Spans.endCall(span, status, trailers);
+                                super.onClose(status, trailers);
+                            }
+                        },
+                        headers);
+            }
+        };
+    }
+}

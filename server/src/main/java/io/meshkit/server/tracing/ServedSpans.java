@@ -1,0 +1,53 @@
+package io.meshkit.server.tracing;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.Status;
+import io.omnirelay.transport.NegotiatedTransport;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanKind;
+
+/**
+ * Makes a span of each sampled call that this node serves, and gives the call its {@link CallTrace}.
+ *
+ * @param begins whether a call without a trace may begin one
+ */
+record ServedSpans(Spans spans, LogSpans log, boolean begins) implements ServerInterceptor {
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Span caller = Spans.read(headers);
+        Span span = begins || caller.getSpanContext().isValid()
+                ? spans.call(caller, SpanKind.SERVER, call.getMethodDescriptor())
+                : Span.getInvalid();
+        if (!span.isRecording()) {
+            return next.startCall(call, headers);
+        }
+        NegotiatedTransport transport = call.getAttributes().get(NegotiatedTransport.KEY);
+        if (transport != null) {
+            span.setAttribute("meshkit.transport", transport.transportName());
+        }
+        ServerCall<Q, R> ending = new SimpleForwardingServerCall<>(call) {
+            @Override
+            public void close(Status status, Metadata trailers) {
+                Spans.endCall(span, status, trailers);
+                super.close(status, trailers);
+            }
+        };
+        Context traced = Context.current().withValue(CallTrace.KEY, new SampledCall(spans, log, span));
+        return new SimpleForwardingServerCallListener<>(Contexts.interceptCall(traced, ending, headers, next)) {
+            @Override
+            public void onCancel() {
+                // A span that has ended ignores this.
+                Spans.endCall(span, Status.CANCELLED, new Metadata());
+                super.onCancel();
+            }
+        };
+    }
+}

@@ -1,0 +1,50 @@
+package io.meshkit.server.tracing;
+
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.LogPosition;
+import io.meshkit.raft.StateFunction;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.Table;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.LogEntry;
+import java.util.List;
+import java.util.Optional;
+
+/** The state's functions with their results unchanged; tells {@link LogSpans} when an apply begins. */
+record TracedState(StateFunction state, LogSpans log) implements StateFunction {
+    @Override
+    public Applied apply(StoreView view, LogEntry entry, LogPosition position) {
+        log.applying(entry, position);
+        return state.apply(view, entry, position);
+    }
+
+    @Override
+    public List<Table> tables() {
+        return state.tables();
+    }
+
+    @Override
+    public long revision(StoreView view) {
+        return state.revision(view);
+    }
+
+    @Override
+    public long lowWatermark(StoreView view) {
+        return state.lowWatermark(view);
+    }
+
+    @Override
+    public int featureLevel(StoreView view) {
+        return state.featureLevel(view);
+    }
+
+    @Override
+    public Optional<String> tooNew(StoreView view) {
+        return state.tooNew(view);
+    }
+
+    @Override
+    public int neededLevel(Command command) {
+        return state.neededLevel(command);
+    }
+}
