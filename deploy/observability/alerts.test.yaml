@@ -412,3 +412,91 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: '{alertname="MeshkitRebalanceFailed"}', value: 1}
+
+  - name: an import, a short fence, a failover, and one node that does not reach the other region
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-eu", instance="a", role="primary"}', values: '1+0x60'}
+      - {series: 'mesh_replication_lag_seconds{job="meshkit-eu", instance="a", region="us"}', values: '0 40 90 50 0+0x56'}
+      - {series: 'mesh_replication_silent_seconds{job="meshkit-eu", instance="a", region="us"}', values: '1+0x60'}
+      - {series: 'mesh_replication_lag_seconds{job="meshkit-eu", instance="b", region="us"}', values: '0+60x60'}
+      - {series: 'mesh_replication_silent_seconds{job="meshkit-eu", instance="b", region="us"}', values: '0+60x60'}
+      - {series: 'mesh_replication_fenced{job="meshkit-eu", instance="a"}', values: '0+0x9 1+0x5 0+0x44'}
+      - {series: 'mesh_replication_failing_over{job="meshkit-eu", instance="a"}', values: '0+0x29 1 0+0x29'}
+      - {series: 'mesh_replication_lost_records{job="meshkit-eu", instance="a"}', values: '0+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-eu", instance="a", role="invalidated"}', values: '0+0x60'}
+    promql_expr_test:
+      - expr: count_over_time(ALERTS{alertstate="firing"}[60m])
+        eval_time: 60m
+        exp_samples: []
+
+  - name: a region is gone, so its lag is no alert of its own
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-eu", instance="a", role="primary"}', values: '1+0x60'}
+      - {series: 'mesh_replication_lag_seconds{job="meshkit-eu", instance="a", region="us"}', values: '0+60x60'}
+      - {series: 'mesh_replication_silent_seconds{job="meshkit-eu", instance="a", region="us"}', values: '0+60x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="MeshkitRegionSilent"}', value: 1}
+
+  - name: a region answers and falls behind
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-eu", instance="a", role="primary"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-us", instance="u", role="primary"}', values: '0+0x60'}
+      - {series: 'mesh_replication_lag_seconds{job="meshkit-eu", instance="a", region="us"}', values: '0+20x60'}
+      - {series: 'mesh_replication_silent_seconds{job="meshkit-eu", instance="a", region="us"}', values: '1+0x60'}
+      - {series: 'mesh_replication_lag_seconds{job="meshkit-us", instance="u", region="us"}', values: '0+20x60'}
+      - {series: 'mesh_replication_silent_seconds{job="meshkit-us", instance="u", region="us"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="MeshkitReplicationLags"}', value: 1}
+
+  - name: a former primary is back, and has lost nothing
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-eu", instance="a", role="invalidated"}', values: '1+0x60'}
+      - {series: 'mesh_replication_lost_records{job="meshkit-eu", instance="a"}', values: '0+0x60'}
+      - {series: 'mesh_replication_fenced{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="MeshkitRegionInvalidated"}', value: 1}
+
+  - name: a failover does not end
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_failing_over{job="meshkit-eu", instance="a"}', values: '0 1+0x59'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="MeshkitFailoverStuck"}', value: 1}
+
+  - name: a fence is forgotten and a descriptor is wrong, as both regions know
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-eu", instance="a", role="primary"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-us", instance="u", role="primary"}', values: '0+0x60'}
+      - {series: 'mesh_replication_fenced{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_fenced{job="meshkit-us", instance="u"}', values: '1+0x60'}
+      - {series: 'mesh_replication_drift{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_drift{job="meshkit-us", instance="u"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 30m
+        exp_samples:
+          - {labels: '{alertname="MeshkitRegionDrift"}', value: 1}
+          - {labels: '{alertname="MeshkitWritesFenced"}', value: 1}

@@ -211,3 +211,51 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.job }} fell back from HTTP/3, because UDP did not get through"
           runbook_url: docs/alerts.md#meshkitquicblocked
+
+  # Each region is a job. What all regions know alike is told by the primary alone. The minimum ignores a node that is cut off.
+  - name: meshkit-replication
+    rules:
+      - alert: MeshkitRegionSilent
+        expr: min by (job, region) (mesh_replication_silent_seconds) > 15
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: Region {{ $labels.region }} has not answered {{ $labels.job }} for {{ $value | humanizeDuration }}
+          runbook_url: docs/alerts.md#meshkitregionsilent
+      - alert: MeshkitReplicationLags
+        expr: |
+          min by (job, region) (mesh_replication_lag_seconds and mesh_replication_silent_seconds <= 15) > 30
+            and on (job) mesh_replication_role{role="primary"} == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: Region {{ $labels.region }} is {{ $value | humanizeDuration }} behind {{ $labels.job }}
+          runbook_url: docs/alerts.md#meshkitreplicationlags
+      - alert: MeshkitRegionInvalidated
+        expr: max by (job) (mesh_replication_lost_records) and on (job) mesh_replication_role{role="invalidated"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} neither writes nor follows, and has {{ $value }} changes that the primary lacks"
+          runbook_url: docs/alerts.md#meshkitregioninvalidated
+      - alert: MeshkitFailoverStuck
+        expr: min by (job) (mesh_replication_failing_over) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: A failover does not end in {{ $labels.job }}, and writes wait
+          runbook_url: docs/alerts.md#meshkitfailoverstuck
+      - alert: MeshkitWritesFenced
+        expr: min by (job) (mesh_replication_fenced) == 1 and on (job) mesh_replication_role{role="primary"} == 1
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: The writes of {{ $labels.job }} are still fenced
+          runbook_url: docs/alerts.md#meshkitwritesfenced
+      - alert: MeshkitRegionDrift
+        expr: min by (job) (mesh_replication_drift) > 0 and on (job) mesh_replication_role{role="primary"} == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} clusters of {{ $labels.job }} contradict the roles of their regions"
+          runbook_url: docs/alerts.md#meshkitregiondrift

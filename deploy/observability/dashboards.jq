@@ -84,7 +84,7 @@ def dashboard($title; $panels): {
         panel("Silence of followers"; "s"; "Time since the leader has heard from each."; {
             "{{follower}}": "max by (follower) (meshkit_raft_follower_silence_seconds{JOB})"}),
         panel("Revisions behind the first"; "short"; "Nodes are not asked at the same moment, so a busy quorum always shows some. A line that rises is a node that does not keep up."; {
-            "{{instance}}": "scalar(max(meshkit_revision{JOB})) - meshkit_revision{JOB}"}),
+            "{{instance}}": "max by (job) (meshkit_revision{JOB}) - on (job) group_right meshkit_revision{JOB}"}),
         panel("Members in trouble"; "short"; "1: it lags without progress, has no vote, or recovers lost data."; {
             "{{instance}}": "meshkit_raft_troubled{JOB}"}),
         panel("From the leader to a follower and back, 99 %"; "s"; "With the follower's disk."; {
@@ -94,6 +94,31 @@ def dashboard($title; $panels): {
             "refused, because the sender no longer led": "max(increase(mesh_leadership_split_brain_total{JOB}[10m]))"}),
         panel("Scopes without a leader, 99 %"; "s"; "How long, before somebody was elected."; {
             "{{job}}": "histogram_quantile(0.99, sum by (le, job) (rate(mesh_leadership_election_duration_seconds_bucket{JOB}[10m])))"})
+    ]),
+    replication: dashboard("Replication"; [
+        panel("Roles of the regions"; "short"; "Each region is a job. Exactly one should be the primary, and the others followers."; {
+            "{{job}}: {{role}}": "max by (job, role) (mesh_replication_role{JOB}) > 0"}),
+        panel("Failover epoch"; "none"; "Each step is a failover. A region that stays below the others has not heard of it."; {
+            "{{job}}": "max by (job) (mesh_replication_epoch{JOB})"}),
+        panel("Lag"; "s"; "The age of the oldest change that a region lacks: what a forced failover to it would lose."; {
+            "{{region}}, seen by {{job}}": "max by (job, region) (mesh_replication_lag_seconds{JOB})"}),
+        panel("Changes behind"; "short"; "A line that rises is a region that does not keep up."; {
+            "{{region}}, seen by {{job}}": "max by (job, region) (mesh_replication_lag_records{JOB})"}),
+        panel("Silence of regions"; "s"; "Regions ask each other every second. While one is silent, its lag is as last known."; {
+            "{{region}}, seen by {{job}}": "min by (job, region) (mesh_replication_silent_seconds{JOB})"}),
+        panel("Writes stopped"; "short"; "1: clients cannot change replicated records. Most failovers end between two scrapes."; {
+            "{{job}}: fenced": "max by (job) (mesh_replication_fenced{JOB})",
+            "{{job}}: failover": "max by (job) (mesh_replication_failing_over{JOB})"}),
+        panel("Records copied"; "wps"; "By the leader of each following region."; {
+            "{{job}}": "sum by (job) (rate(mesh_replication_records_total{JOB}[$__rate_interval]))"}),
+        panel("Copying begun anew"; "short"; "In the last ten minutes. A backfill copies everything: the region was new, rejoined, or away for longer than the journal reaches."; {
+            "{{job}}: failures": "sum by (job) (increase(mesh_replication_failures_total{JOB}[10m]))",
+            "{{job}}: backfills": "sum by (job) (increase(mesh_replication_backfills_total{JOB}[10m]))"}),
+        panel("Lost changes"; "short"; "Of an invalidated region, until: omnirelay mesh replication rejoin"; {
+            "{{job}}": "max by (job) (mesh_replication_lost_records{JOB})"}),
+        panel("Clusters by state"; "short"; "Drift: descriptors that contradict the role of their region."; {
+            "{{state}}": "max by (state) (mesh_cluster_state{JOB})",
+            "drift": "max(mesh_replication_drift{JOB})"})
     ]),
     shards: dashboard("Shards and rebalancing"; [
         panel("Namespaces by state"; "short"; "As in: omnirelay mesh shards rebalance status"; {
