@@ -4,6 +4,7 @@ import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
@@ -88,6 +89,24 @@ class TransportPolicyIT {
         while (!condition.call()) {
             assertThat(System.nanoTime()).as("still waiting").isLessThan(deadline);
             Thread.sleep(20);
+        }
+    }
+
+    @Test
+    void browser_isADowngradeOnlyOffThePreferredWay() throws Exception {
+        Metadata declared = new Metadata();
+        declared.put(Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER), DowngradeHeader.BROWSER);
+        ManagedChannel http3 = quorum.http3("node-1");
+        try (Rest http2 = new Rest(quorum, "node-1")) {
+            TestQuorum.as(ADMIN_TOKEN, PeerServiceGrpc.newBlockingStub(http3))
+                    .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(declared))
+                    .listPeers(ListPeersRequest.getDefaultInstance());
+            assertThat(downgrades(DowngradeHeader.BROWSER)).isZero();
+
+            http2.call(ADMIN_TOKEN, "GET", "/meshkit/peers", "", DowngradeHeader.NAME, DowngradeHeader.BROWSER);
+            assertThat(downgrades(DowngradeHeader.BROWSER)).isOne();
+        } finally {
+            http3.shutdownNow();
         }
     }
 

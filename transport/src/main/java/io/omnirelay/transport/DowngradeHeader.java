@@ -38,6 +38,9 @@ public final class DowngradeHeader {
     /** Something else went wrong on the better transport. */
     public static final String FAILED = "failed";
 
+    /** A web page calls, which cannot choose its transport and does not know it; no downgrade on a preferred one. */
+    public static final String BROWSER = "browser";
+
     /** No reason was given: the server saw a transport that its policy allows and does not prefer. */
     public static final String UNDECLARED = "undeclared";
 
@@ -46,7 +49,7 @@ public final class DowngradeHeader {
 
     /** The reasons that a client may give. */
     public static final Set<String> KNOWN =
-            Set.of(QUIC_BLOCKED, REFUSED, TIMEOUT, ALPN, TLS, POLICY, UNAVAILABLE, FAILED);
+            Set.of(QUIC_BLOCKED, REFUSED, TIMEOUT, ALPN, TLS, POLICY, UNAVAILABLE, FAILED, BROWSER);
 
     private DowngradeHeader() {}
 

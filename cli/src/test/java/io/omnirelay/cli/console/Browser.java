@@ -109,7 +109,7 @@ final class Browser implements AutoCloseable {
         return parsed.build();
     }
 
-    private Struct call(String method, String parameters) {
+    Struct call(String method, String parameters) {
         int id = ids.incrementAndGet();
         CompletableFuture<Struct> answer = new CompletableFuture<>();
         calls.put(id, answer);
@@ -136,8 +136,8 @@ final class Browser implements AutoCloseable {
     String eval(String expression) {
         Struct result = call(
                 "Runtime.evaluate",
-                "{\"returnByValue\":true,\"awaitPromise\":true,\"expression\":" + quote("String(" + expression + ")")
-                        + "}");
+                "{\"returnByValue\":true,\"awaitPromise\":true,\"expression\":"
+                        + quote("Promise.resolve(" + expression + ").then(String)") + "}");
         return result.getFieldsOrThrow("result")
                 .getStructValue()
                 .getFieldsOrDefault("value", Value.getDefaultInstance())
@@ -161,10 +161,25 @@ final class Browser implements AutoCloseable {
 
     /** Presses the button with that label, once it is there. */
     void press(String label) throws InterruptedException {
-        String button = "[...document.querySelectorAll('button')].findLast(b => b.innerText === " + quote(label)
-                + " && !b.disabled)";
+        String button =
+                "[...(document.querySelector('dialog') ?? document).querySelectorAll('button')].findLast(b => b.innerText === "
+                        + quote(label) + " && !b.disabled)";
         await(button);
         eval(button + ".click()");
+    }
+
+    /** Makes the change that the button stands for. */
+    void act(String label, String reason) throws InterruptedException {
+        press(label);
+        confirm(label, reason);
+    }
+
+    /** Completes the dialog of a change. */
+    void confirm(String label, String reason) throws InterruptedException {
+        await("document.activeElement.name === 'reason'");
+        type("reason", reason);
+        press(label);
+        await("!document.querySelector('dialog')");
     }
 
     void type(String name, String text) {
@@ -176,14 +191,25 @@ final class Browser implements AutoCloseable {
         return eval("document.body.innerText");
     }
 
-    void save(Path file, int width, int height, boolean dark) throws IOException, InterruptedException {
+    /** Runs a script that the page's security policy would not load. */
+    void run(String script) {
+        call("Runtime.evaluate", "{\"expression\":" + quote(script) + "}");
+    }
+
+    /** Changes the screen, and waits until the page is drawn for it. */
+    void show(int width, int height, boolean dark) {
         call(
                 "Emulation.setDeviceMetricsOverride",
                 "{\"width\":" + width + ",\"height\":" + height + ",\"deviceScaleFactor\":1,\"mobile\":false}");
         call(
                 "Emulation.setEmulatedMedia",
                 "{\"features\":[{\"name\":\"prefers-color-scheme\",\"value\":\"" + (dark ? "dark" : "light") + "\"}]}");
-        eval("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(() => setTimeout(done, 300))))");
+        eval("new Promise(done => requestAnimationFrame(() => requestAnimationFrame(done)))");
+    }
+
+    void save(Path file, int width, int height, boolean dark) throws IOException {
+        show(width, height, dark);
+        eval("Promise.allSettled(document.getAnimations().map(each => each.finished))");
         String png = call("Page.captureScreenshot", "{\"format\":\"png\"}")
                 .getFieldsOrThrow("data")
                 .getStringValue();
@@ -229,7 +255,10 @@ final class Browser implements AutoCloseable {
                                 .getStructValue());
             } else if (whole.contains("Runtime.exceptionThrown")
                     // A connection that ends is no fault of the page.
-                    || whole.contains("Log.entryAdded") && !whole.contains("\"source\":\"network\"")) {
+                    || whole.contains("Log.entryAdded")
+                            && !whole.contains("\"source\":\"network\"")
+                            // Advice about a canvas of axe-core.
+                            && !whole.contains("willReadFrequently")) {
                 complaints.add(whole);
             }
         }

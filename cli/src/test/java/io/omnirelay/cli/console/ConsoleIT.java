@@ -3,6 +3,7 @@ package io.omnirelay.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnirelay.cli.Cli;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -10,9 +11,10 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -33,6 +35,7 @@ class ConsoleIT {
     private static Cli cli;
     private static Browser browser;
     private static RunningConsole admin;
+    private static Instant serving;
 
     @BeforeAll
     static void start() throws Exception {
@@ -40,16 +43,12 @@ class ConsoleIT {
         cli = new Cli(directory.resolve("state"));
         ok("quorum", "up", "--nodes", "1", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
         admin = RunningConsole.start(context());
+        serving = Instant.now();
         admin.post("/meshkit/clusters", """
                 {"options": {"changeTicket": "T-1"}, "cluster": {"id": "eu-1", "region": "eu", "owners": ["a@b.example"], "ready": true}}""");
-        for (int each = 0; each < 4; each++) {
-            List<String> peers = new ArrayList<>();
-            for (int i = 0; i < 250; i++) {
-                peers.add("""
-                        {"registerPeer": {"peer": {"id": "peer-%04d", "role": "worker", "clusterId": "eu-1", "region": "eu", "zone": "eu-%d"}}}""".formatted(each * 250 + i, i % 3));
-            }
-            admin.post("/meshkit/transactions", "{\"operations\": [" + String.join(",", peers) + "]}");
-        }
+        admin.fill(1_000, i -> """
+                {"registerPeer": {"peer": {"id": "peer-%04d", "role": "worker", "clusterId": "eu-1",
+                  "region": "eu", "zone": "eu-%d"}}}""".formatted(i, i % 3));
         admin.post("/meshkit/shards", """
                 {"shard": {"namespace": "orders", "shardId": "s-1", "ownerNodeId": "peer-0001", "strategyId": "rendezvous"}}""");
     }
@@ -88,18 +87,32 @@ class ConsoleIT {
     }
 
     @Test
-    void eachView_showsItsRecords() throws Exception {
+    void eachView_showsItsRecords_accessibly() throws Exception {
         Map<String, String> expected = Map.of(
-                "#mesh", "peer-0002",
-                "#shards", "s-1",
-                "#quorum", "What node-1 holds",
-                "#transport", "Calls by transport",
-                "#audit", "UpsertShard",
-                "#access", "mesh.admin everywhere");
+                "#mesh",
+                "peer-0002",
+                "#shards",
+                "s-1",
+                "#quorum",
+                "What node-1 holds",
+                "#replication",
+                "takes part in no replication",
+                "#approvals?q=nothing",
+                "No approval matches",
+                "#transport",
+                "Calls by transport",
+                "#audit",
+                "UpsertShard",
+                "#access",
+                "mesh.admin everywhere");
+        Map<String, List<String>> faults = new TreeMap<>();
         for (Map.Entry<String, String> view : expected.entrySet()) {
             visit(admin, view.getKey());
             browser.awaitText(view.getValue());
+            faults.put(view.getKey(), Accessibility.faults(browser));
         }
+        faults.values().removeIf(List::isEmpty);
+        assertThat(faults).isEmpty();
     }
 
     @Test
@@ -142,18 +155,107 @@ class ConsoleIT {
                 .contains("it's hot — 90 °C");
     }
 
-    @Test
-    void withoutTheRight_thereIsNoAction() throws Exception {
-        ok("mesh", "access", "bindings", "grant", "--principal", "reader", "--role", "mesh.read");
-        Path context = Files.createDirectories(directory.resolve("reader"));
-        Files.writeString(context.resolve("token"), ok("mesh", "access", "tokens", "issue", "reader", "--secret-only"));
+    private static Path contextOf(String principal, String role) throws IOException {
+        ok("mesh", "access", "bindings", "grant", "--principal", principal, "--role", role);
+        Path context = Files.createDirectories(directory.resolve(principal));
+        Files.writeString(
+                context.resolve("token"), ok("mesh", "access", "tokens", "issue", principal, "--secret-only"));
         Files.writeString(
                 context.resolve("client.yaml"),
                 Files.readString(context().resolve("client.yaml"))
                                 .replaceAll("(?m)^(certificate|key|tokenFile):.*\n", "")
                                 .replace("\"tls/ca.pem\"", "\"" + context().resolve("tls/ca.pem") + "\"")
                         + "tokenFile: token\n");
-        RunningConsole reader = RunningConsole.start(context);
+        return context;
+    }
+
+    @Test
+    void quarantine_isSetAndLifted() throws Exception {
+        visit(admin, "#mesh?peer=peer-0008");
+        browser.awaitText("Quarantine");
+        assertThat(Accessibility.faults(browser)).isEmpty();
+
+        browser.act("Quarantine", "it answers nonsense");
+        browser.awaitText("Administration\nquarantined");
+        assertThat(admin.send("GET", "/meshkit/peers/peer-0008", "").body()).contains("\"quarantined\":true");
+
+        browser.act("Unquarantine", "mended");
+        browser.awaitText("Quarantine\n");
+        assertThat(admin.send("GET", "/meshkit/peers/peer-0008", "").body()).doesNotContain("\"quarantined\":true");
+    }
+
+    @Test
+    void approval_isAskedForGivenAndUsed_orRejected() throws Exception {
+        ok("mesh", "policies", "put", "drains", "--verb", "DrainPeer", "--require-approvals", "1");
+        Path other = contextOf("colleague", "mesh.admin");
+        visit(admin, "#mesh?peer=peer-0009");
+        browser.press("Drain");
+        browser.awaitText("--request-approval");
+        browser.type("reason", "new disk");
+        browser.press("Ask for approval");
+        browser.awaitText("is asked for");
+        visit(admin, "#approvals");
+        browser.awaitText("Reject");
+        assertThat(browser.text()).contains("0 of 1").doesNotContain("Approve");
+        String mine = browser.eval("document.querySelector('.approval a').innerText");
+
+        ok("mesh", "approvals", "approve", mine, "--yes", "--context", other.toString());
+        browser.awaitText("1 of 1");
+        visit(admin, "#mesh?peer=peer-0009");
+        browser.press("Drain");
+        browser.awaitText("Approval, once given");
+        browser.type("approval", mine);
+        browser.confirm("Drain", "new disk");
+        browser.awaitText("Resume");
+
+        visit(admin, "#approvals");
+        browser.awaitText("No change waits");
+        ok(
+                "mesh",
+                "peers",
+                "drain",
+                "peer-0010",
+                "--reason",
+                MARKUP,
+                "--request-approval",
+                "--yes",
+                "--context",
+                other.toString());
+        browser.act("Approve", "seen the graphs");
+        browser.awaitText("1 of 1");
+        assertThat(browser.text()).contains("<img src=x", "seen the graphs");
+        assertThat(Accessibility.faults(browser)).isEmpty();
+        browser.act("Reject", "not today after all");
+        browser.awaitText("No change waits");
+    }
+
+    @Test
+    void leader_isShownSinceItsElection() throws Exception {
+        visit(admin, "#quorum");
+        browser.awaitText("As node-1 has seen them");
+
+        assertThat(Instant.parse(browser.eval("document.querySelector('td time').dateTime")))
+                .isBefore(serving);
+    }
+
+    @Test
+    void ownCalls_areNoUndeclaredDowngrades() throws Exception {
+        visit(admin, "#transport");
+        browser.awaitText("A web page such as this console");
+        String undeclared =
+                "import(new URL('console/api.js', location)).then(api => api.get('omnirelay/control/transport'))"
+                        + ".then(found => found.downgrades.find(each => each.reason === 'undeclared').calls)";
+        long before = Long.parseLong(browser.eval(undeclared));
+
+        visit(admin, "?anew#quorum");
+        browser.awaitText("Certificates of this node");
+
+        assertThat(Long.parseLong(browser.eval(undeclared))).isEqualTo(before);
+    }
+
+    @Test
+    void withoutTheRight_thereIsNoAction() throws Exception {
+        RunningConsole reader = RunningConsole.start(contextOf("reader", "mesh.read"));
         try {
             visit(reader, "#mesh?peer=peer-0007");
             browser.awaitText("Transact");
@@ -185,6 +287,7 @@ class ConsoleIT {
         browser.visit("https://127.0.0.1:" + BASE_PORT + "/console");
         browser.awaitText("Bearer token");
 
+        assertThat(Accessibility.faults(browser)).isEmpty();
         browser.type("token", Files.readString(context().resolve("admin.token")).strip());
         browser.press("Open");
 

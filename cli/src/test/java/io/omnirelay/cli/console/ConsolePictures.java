@@ -32,10 +32,12 @@ class ConsolePictures {
             browser.awaitText("suspect since");
             browser.awaitText("Drain");
             browser.save(IMAGES.resolve("console-mesh.png"), 1280, 760, false);
+            assertThat(Accessibility.faults(browser)).isEmpty();
             browser.visit(console.address() + "/console#shards");
             browser.awaitText("Approve");
             browser.awaitText("1,012");
             browser.save(IMAGES.resolve("console-shards.png"), 1280, 900, true);
+            assertThat(Accessibility.faults(browser)).isEmpty();
         } finally {
             console.process().destroyForcibly();
             ok("quorum", "down");

@@ -11,6 +11,9 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** A running {@code omnirelay console}. */
 record RunningConsole(Process process, String address) {
@@ -38,5 +41,17 @@ record RunningConsole(Process process, String address) {
     void post(String path, String body) throws IOException, InterruptedException {
         HttpResponse<String> response = send("POST", path, body);
         assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+    }
+
+    /** Makes so many operations, in transactions. */
+    void fill(int count, IntFunction<String> operation) throws IOException, InterruptedException {
+        int batch = 250;
+        for (int from = 0; from < count; from += batch) {
+            post(
+                    "/meshkit/transactions",
+                    IntStream.range(from, Math.min(count, from + batch))
+                            .mapToObj(operation)
+                            .collect(Collectors.joining(",", "{\"operations\": [", "]}")));
+        }
     }
 }

@@ -3,6 +3,7 @@
 import {html} from './lit-html.js';
 import {may, request} from './api.js';
 import {differences, shell} from './format.js';
+import {elsewhere} from './primary.js';
 import {announce, redraw} from './shell.js';
 
 const FIELDS_MAX = 100;
@@ -14,14 +15,15 @@ let timer = 0;
  * A button for a change, if the caller may make it.
  *
  * @param change verb, on (for the rights), label, title, method, path, body, before (the record) and command (its
- *     arguments)
+ *     arguments). Optional: needsTicket; preview and isPossible, which get the answer of the dry run; done, the word for
+ *     its success
  */
 export const button = change => (may(change.verb, change.on, redraw)
-  ? html`<button type="button" @click=${() => begin(change)}>${change.label}</button>`
+  ? html`<button type="button" aria-label=${change.title} @click=${() => begin(change)}>${change.label}</button>`
   : '');
 
 function begin(change) {
-  current = {change, reason: '', ticket: '', id: crypto.randomUUID(), tried: null, problem: null, busy: false, turn: 0};
+  current = {change, reason: '', ticket: '', approval: '', id: crypto.randomUUID(), tried: null, problem: null, busy: false, turn: 0};
   rehearse();
 }
 
@@ -29,6 +31,7 @@ const headers = (dialog, more) => ({
   // Headers hold ASCII; the registry reads these as UTF-8.
   'x-meshkit-reason': utf8(dialog.reason),
   'x-meshkit-change-ticket': utf8(dialog.ticket),
+  'x-meshkit-approval': utf8(dialog.approval),
   ...more,
 });
 
@@ -43,12 +46,17 @@ async function rehearse() {
   const turn = ++dialog.turn;
   redraw();
   try {
-    const tried = await send(dialog.change, headers(dialog, {'x-meshkit-dry-run': 'true'}));
+    // Stand-ins, so that the checks show before anything is typed.
+    const filled = dialog.change.needsTicket ? {...dialog, reason: dialog.reason.trim() || '?', ticket: dialog.ticket.trim() || '?'} : dialog;
+    const tried = await send(dialog.change, headers(filled, {'x-meshkit-dry-run': 'true'}));
     if (turn === dialog.turn) {
       Object.assign(dialog, {tried, problem: null});
+      dialog.takesApproval ||= lacksApproval(dialog);
     }
   } catch (problem) {
-    Object.assign(dialog, {tried: null, problem});
+    if (turn === dialog.turn) {
+      Object.assign(dialog, {tried: null, problem});
+    }
   }
   redraw();
 }
@@ -65,6 +73,8 @@ function typed(field, value) {
 const lacksApproval = dialog => (dialog.tried?.result.requirements ?? [])
     .some(each => !each.met && each.kind.toLowerCase() === 'approval');
 
+const asksForApproval = dialog => lacksApproval(dialog) && !dialog.approval.trim();
+
 async function carryOut(event) {
   event.preventDefault();
   const dialog = current;
@@ -74,15 +84,15 @@ async function carryOut(event) {
   clearTimeout(timer);
   dialog.busy = true;
   redraw();
-  const asks = lacksApproval(dialog);
+  const asks = asksForApproval(dialog);
   try {
     const {result} = await send(dialog.change, headers(dialog, {
       'idempotency-key': dialog.id,
       ...(asks && {'x-meshkit-request-approval': 'true'}),
     }));
     announce(asks
-      ? `Approval ${result.approvalId} is asked for`
-      : `${dialog.change.title}: ${result.changed ? `done, revision ${result.revision}` : 'it was so already'}`);
+      ? `Approval ${result.approvalId} is asked for: see Approvals`
+      : `${dialog.change.title}: ${result.changed ? `${dialog.change.done ?? 'done'}, revision ${result.revision}` : 'it was so already'}`);
     close();
   } catch (problem) {
     Object.assign(dialog, {problem, busy: false});
@@ -102,11 +112,11 @@ function close() {
 }
 
 /** The command that does the same. */
-const commandOf = ({change, reason, ticket}) => shell([
+const commandOf = dialog => shell([
   'omnirelay',
-  ...change.command,
-  ...(reason.trim() ? ['--reason', reason.trim()] : []),
-  ...(ticket.trim() ? ['--ticket', ticket.trim()] : []),
+  ...dialog.change.command,
+  ...['reason', 'ticket', 'approval'].flatMap(field => (dialog[field].trim() ? [`--${field}`, dialog[field].trim()] : [])),
+  ...(asksForApproval(dialog) ? ['--request-approval'] : []),
 ]);
 
 export async function copy(text) {
@@ -127,17 +137,27 @@ export const sides = (before, after) => {
     ${fields.length > FIELDS_MAX ? html`<p class="soft">and ${fields.length - FIELDS_MAX} more fields</p>` : ''}`;
 };
 
+function effect({change, tried}) {
+  const {result, ...records} = tried;
+  if (change.preview) {
+    return change.preview(tried);
+  }
+  return result.changed ? sides(change.before, change.method === 'DELETE' ? undefined : Object.values(records)[0]) : html`<p>Nothing would change.</p>`;
+}
+
 function outcome(dialog) {
+  if (dialog.problem?.primary) {
+    return html`<div class="problem" role="alert"><p>${dialog.problem.message}</p>${elsewhere(dialog.problem.primary)}</div>`;
+  }
   if (dialog.problem) {
     return html`<p class="problem" role="alert">${dialog.problem.message}${dialog.problem.hint ? html`<br><span class="soft">${dialog.problem.hint}</span>` : ''}</p>`;
   }
   if (!dialog.tried) {
     return html`<p class="soft">Asking the registry…</p>`;
   }
-  const {result, ...records} = dialog.tried;
-  const unmet = result.requirements.filter(each => !each.met);
+  const unmet = dialog.tried.result.requirements.filter(each => !each.met);
   return html`
-    ${result.changed ? sides(dialog.change.before, dialog.change.method === 'DELETE' ? undefined : Object.values(records)[0]) : html`<p>Nothing would change.</p>`}
+    ${effect(dialog)}
     ${unmet.map(each => html`<p class="problem">${each.policy}: ${each.detail}</p>`)}`;
 }
 
@@ -146,24 +166,25 @@ export function dialog() {
   if (!current) {
     return '';
   }
-  const {change, reason, ticket, tried, busy} = current;
+  const {change, reason, ticket, approval, takesApproval, tried, busy} = current;
   const command = commandOf(current);
-  const ready = tried && tried.result.changed && reason.trim() && !busy;
+  const ready = tried?.result.changed && (change.isPossible?.(tried) ?? true) && reason.trim() && (ticket.trim() || !change.needsTicket) && !busy;
   return html`
     <dialog aria-labelledby="action" @close=${close}>
       <form @submit=${carryOut}>
         <h2 id="action">${change.title}</h2>
         <div class="fields">
           <label>Reason <input name="reason" required maxlength="1000" autocomplete="off" autofocus .value=${reason} @input=${e => typed('reason', e.target.value)}></label>
-          <label>Ticket <input name="ticket" maxlength="250" autocomplete="off" .value=${ticket} @input=${e => typed('ticket', e.target.value)}></label>
+          <label>Ticket${change.needsTicket ? '' : ', if any'} <input name="ticket" ?required=${change.needsTicket} maxlength="250" autocomplete="off" .value=${ticket} @input=${e => typed('ticket', e.target.value)}></label>
+          ${takesApproval ? html`<label>Approval, once given <input name="approval" maxlength="128" autocomplete="off" .value=${approval} @input=${e => typed('approval', e.target.value)}></label>` : ''}
         </div>
         <h3>What it would do</h3>
-        <div class="outcome" aria-live="polite">${outcome(current)}</div>
+        <div class="outcome" tabindex="0" role="group" aria-label="What it would do" aria-live="polite">${outcome(current)}</div>
         <h3>As a command</h3>
         <div class="command"><code>${command}</code><button type="button" @click=${() => copy(command)}>Copy</button></div>
         <footer>
           <button type="button" @click=${close}>Cancel</button>
-          <button type="submit" class="main" ?disabled=${!ready}>${lacksApproval(current) ? 'Ask for approval' : change.label}</button>
+          <button type="submit" class="main" ?disabled=${!ready}>${asksForApproval(current) ? 'Ask for approval' : change.label}</button>
         </footer>
       </form>
     </dialog>`;

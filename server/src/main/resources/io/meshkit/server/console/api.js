@@ -11,6 +11,8 @@ export class Problem extends Error {
     this.status = status;
     this.code = body.code || '';
     this.hint = body.hint || '';
+    /** The region that would take the change, if this one does not. */
+    this.primary = body.primary;
   }
 }
 
@@ -33,6 +35,8 @@ export async function request(method, path, {headers = {}, body, signal} = {}) {
     signal,
     cache: 'no-store',
     headers: {
+      // A page cannot choose its transport.
+      'x-omnirelay-downgrade': 'browser',
       ...(token && {authorization: `Bearer ${token}`}),
       ...(body && {'content-type': 'application/json'}),
       ...headers,

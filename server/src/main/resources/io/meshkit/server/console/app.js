@@ -3,18 +3,23 @@
 import {html, render} from './lit-html.js';
 import access from './access.js';
 import {afterDrawing, dialog} from './action.js';
+import {Answer} from './answer.js';
 import {forgetRights, get, hasToken, useToken} from './api.js';
+import approvals from './approvals.js';
 import audit from './audit.js';
 import {count, who} from './format.js';
 import {Live} from './live.js';
 import mesh from './mesh.js';
 import quorum from './quorum.js';
+import replication from './replication.js';
 import {isPast} from './rows.js';
 import shards from './shards.js';
 import {drawBy, link, place, redraw, state} from './shell.js';
 import transport from './transport.js';
 
-const VIEWS = {mesh, shards, quorum, transport, audit, access};
+const VIEWS = {mesh, shards, quorum, replication, transport, audit, approvals, access};
+
+const regions = new Answer('meshkit/replication/regions');
 
 let me = null;
 let trouble = null;
@@ -30,7 +35,7 @@ async function enter() {
     trouble = null;
     forgetRights();
     live?.stop();
-    live = new Live(['peer', 'cluster', 'rebalance_plan'], moved).start();
+    live = new Live(['peer', 'cluster', 'rebalance_plan', 'replication', 'approval'], moved).start();
   } catch (problem) {
     trouble = problem;
     me = null;
@@ -46,6 +51,9 @@ function moved() {
     return;
   }
   open?.answers.forEach(answer => answer.moved());
+  if (regions.value?.region !== '' || live.get('replication', 'mesh')) {
+    regions.moved();
+  }
   redraw();
 }
 
@@ -57,12 +65,19 @@ const STATES = {
   refused: 'no watch',
 };
 
+/** The consoles of all regions look alike, so each says which it is. */
+function region() {
+  const found = regions.look();
+  return found?.region ? html`<span class="tag region">${found.region}, ${found.primary?.region === found.region ? 'primary' : 'not the primary'}</span>` : '';
+}
+
 const frame = (view, content) => html`
   <a class="skip" href="#content" @click=${skip}>Skip to the content</a>
   <header>
     <strong>MeshKit</strong>
     <nav aria-label="Views">${Object.entries(VIEWS).map(([name, each]) => html`
       <a href=${link(name)} aria-current=${name === view ? 'page' : 'false'}>${each.title}</a>`)}</nav>
+    ${region()}
     <span class="connection ${live.state}" role="status" title=${live.problem?.message ?? ''}>${STATES[live.state]}</span>
     <span class="revision" title="Revision of the registry">${count(live.revision)}</span>
     <span class="me" title=${me.principal}>${who(me.principal)}${hasToken() ? html` <button type="button" @click=${leave}>Log out</button>` : ''}</span>
@@ -72,7 +87,7 @@ const frame = (view, content) => html`
     ${content}
   </main>
   ${dialog()}
-  <div class="toast" role="status" aria-live="polite" ?hidden=${!state.announcement}>${state.announcement}</div>`;
+  <div role="status">${state.announcement ? html`<div class="toast">${state.announcement}</div>` : ''}</div>`;
 
 const login = () => html`
   <main class="login">
@@ -127,6 +142,14 @@ function draw() {
   render(frame(view, next.draw(live, me)), root);
   next.drawn?.(live);
   afterDrawing();
+  // On a narrow screen a table scrolls sideways, which must work by keyboard, too.
+  for (const table of root.querySelectorAll('.list')) {
+    if (table.scrollWidth > table.clientWidth) {
+      table.tabIndex = 0;
+    } else {
+      table.removeAttribute('tabindex');
+    }
+  }
 }
 
 drawBy(draw);

@@ -30,6 +30,9 @@ export function span(seconds) {
   return `${Math.floor(whole / size)} ${unit}${rest && whole / size < 10 ? ` ${rest} ${next[1]}` : ''}`;
 }
 
+/** For lags and pauses, which are mostly below a second. */
+export const brief = seconds => (seconds < 10 ? `${Math.max(0, seconds).toFixed(1)} s` : span(seconds));
+
 export const ago = time => (time ? `${span((Date.now() - new Date(time)) / 1000)} ago` : '');
 
 /** The local time; with the day if it is not today's. */

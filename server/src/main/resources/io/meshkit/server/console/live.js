@@ -13,6 +13,8 @@ const KINDS = {
   cluster: ['cluster', r => r.id],
   shard: ['shard', r => `${r.namespace}/${r.shardId}`],
   rebalance_plan: ['rebalancePlan', r => r.id],
+  replication: ['replication', () => 'mesh'],
+  approval: ['approval', r => r.id],
 };
 
 /** A function of the records that is worked out again only when one has changed. */
@@ -111,6 +113,8 @@ export class Live {
   async follow(stopped) {
     const silent = new AbortController();
     const signal = AbortSignal.any([stopped, silent.signal]);
+    // A page that is kept for the back button would hold on to one of the browser's six connections.
+    addEventListener('pagehide', () => silent.abort(), {signal});
     let timer = setTimeout(() => silent.abort(), SILENCE_MS);
     try {
       const response = await request('GET', `meshkit/events?${query({kinds: this.kinds})}`, {

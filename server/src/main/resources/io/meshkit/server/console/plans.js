@@ -96,7 +96,7 @@ export function plansSection(live, {plan: chosen}) {
       <h2 id="balance">Balance</h2>
       ${statuses.problem ? html`<p class="problem">${statuses.problem.message}</p>` : ''}
       <table class="list">
-        <thead><tr><th>Namespace</th><th>State</th><th class="number">Shards</th><th class="number">Moving</th><th class="number">Unowned</th><th class="number wide">Fullest node above its share</th><th></th></tr></thead>
+        <thead><tr><th>Namespace</th><th>State</th><th class="number">Shards</th><th class="number">Moving</th><th class="number">Unowned</th><th class="number wide">Fullest node above its share</th><th><span class="hidden">Actions</span></th></tr></thead>
         <tbody>${list.map(each => html`
           <tr><td><a href=${linkWith({namespace: each.namespace})}>${each.namespace}</a></td>
             <td><span class=${WORRYING.includes(each.state) ? 'bad' : ''}>${each.state.replace('-', ' ')}</span> <span class="soft wide">${each.detail}</span></td>

@@ -3,7 +3,7 @@
 import {html} from './lit-html.js';
 import {get} from './api.js';
 import {Answer} from './answer.js';
-import {bytes, clock, count, plural, span} from './format.js';
+import {brief, bytes, clock, count, plural, span} from './format.js';
 import {redraw} from './shell.js';
 
 const members = new Answer('meshkit/quorum/members');
@@ -13,17 +13,7 @@ const certificates = new Answer('omnirelay/control/tls', 30_000);
 /** What each member says of itself. A node's own page can ask that node only, omnirelay console each of them. */
 const statuses = new Map();
 
-/** Changes of leader since the page was opened. */
-const leaders = [];
-
 const own = new Answer('meshkit/quorum');
-
-function note(status) {
-  const last = leaders.at(-1);
-  if (status.leader && (last?.leader !== status.leader || last?.term !== status.term)) {
-    leaders.push({leader: status.leader, term: status.term, at: new Date()});
-  }
-}
 
 let asking = false;
 
@@ -32,6 +22,7 @@ async function askEach(nodes) {
     return;
   }
   asking = true;
+  [...statuses.keys()].filter(node => !nodes.includes(node)).forEach(node => statuses.delete(node));
   await Promise.all(nodes.map(async node => {
     const before = statuses.get(node);
     try {
@@ -90,10 +81,21 @@ function table(list, mine) {
     </table>`;
 }
 
-const leadership = () => html`
-  <section><h2>Leader</h2>
-    <ol class="plain">${leaders.toReversed().map(each => html`<li>${each.leader} <span class="soft">term ${count(each.term)}, seen since ${clock(each.at)}</span></li>`)}</ol>
-  </section>`;
+/** A node remembers the leaders since its start, so the one that has run longest tells most. */
+function leadership(mine) {
+  const [witness] = [mine, ...[...statuses.values()].filter(each => !each.problem && each.status.ready).map(each => each.status)]
+      .filter(status => status.leaders?.length)
+      .sort((a, b) => parseFloat(b.uptime) - parseFloat(a.uptime));
+  return witness ? html`
+    <section><h2>Leaders</h2>
+      <p class="soft">As ${witness.node} has seen them since its start</p>
+      <table class="list"><thead><tr><th>Leader</th><th class="number">Term</th><th>Since</th><th class="number">For</th></tr></thead>
+        <tbody>${witness.leaders.map((each, index, all) => html`
+          <tr><td class=${each.leader ? '' : 'bad'}>${each.leader || 'none'}</td><td class="number">${each.leader ? count(each.term) : ''}</td>
+            <td class="time"><time datetime=${each.since}>${clock(each.since)}</time></td>
+            <td class="number">${brief((new Date(all[index + 1]?.since ?? witness.time) - new Date(each.since)) / 1000)}</td></tr>`).reverse()}</tbody></table>
+    </section>` : '';
+}
 
 const used = ({kind, records, recordsMax}) => html`
   <tr><td>${kind.replaceAll('_', ' ')}</td><td class="number">${count(records)}</td><td class="number soft">${count(recordsMax)}</td>
@@ -104,7 +106,7 @@ function holdings() {
   return found ? html`
     <section><h2>What ${found.node} holds</h2>
       <p class="soft">${bytes(found.dataBytes)} of data, ${plural(found.watches, 'watch', 'watches')}, history of ${bytes(found.journal.bytes)} since revision ${count(found.journal.oldestRevision)}</p>
-      <table class="list"><thead><tr><th>Records</th><th class="number">Now</th><th class="number">Limit</th><th></th></tr></thead>
+      <table class="list"><thead><tr><th>Records</th><th class="number">Now</th><th class="number">Limit</th><th><span class="hidden">Share</span></th></tr></thead>
         <tbody>${found.records.filter(each => each.records > 0).map(used)}</tbody></table>
     </section>` : '';
 }
@@ -130,9 +132,6 @@ export default {
   draw() {
     const mine = own.look();
     const list = members.look()?.members;
-    if (mine) {
-      note(mine);
-    }
     if (list && mine && seen !== mine) {
       seen = mine;
       askEach(list.map(member => member.node).filter(node => node !== mine.node));
@@ -143,6 +142,6 @@ export default {
       ${problem ? html`<p class="problem" role="alert">${problem.message}</p>` : ''}
       ${mine?.warnings.map(warning => html`<p class="problem">${warning}</p>`) ?? ''}
       ${list && mine ? table(list, mine) : ''}
-      <div class="columns">${mine ? leadership() : ''}${holdings()}${trust()}</div>`;
+      <div class="columns">${mine ? leadership(mine) : ''}${holdings()}${trust()}</div>`;
   },
 };

@@ -10,6 +10,7 @@ const events = new Answer('omnirelay/control/downgrade-events?limit=100');
 /** In words; the names are those of the API. */
 const REASONS = {
   undeclared: 'The client did not try HTTP/3, or did not say why it failed',
+  browser: 'A web page such as this console, which cannot choose its transport',
   quic_blocked: 'Nothing answered: a firewall drops UDP',
   refused: 'The UDP port is closed',
   timeout: 'The connection took too long',

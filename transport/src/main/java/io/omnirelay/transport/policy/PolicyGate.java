@@ -93,9 +93,7 @@ public final class PolicyGate implements ServerInterceptor {
         long now = clockMs.getAsLong();
         TransportPolicy current = policy;
         Verdict verdict = current.verdict(endpoint, way, now);
-        String reason = declared != null
-                ? DowngradeHeader.reason(declared)
-                : verdict == Verdict.PREFERRED ? null : DowngradeHeader.UNDECLARED;
+        String reason = reason(declared, verdict);
         observer.called(endpoint, way, verdict, reason);
         if (reason != null) {
             log.add(endpoint, way, reason, verdict == Verdict.FORBIDDEN, host(remote));
@@ -103,6 +101,14 @@ public final class PolicyGate implements ServerInterceptor {
         if (verdict == Verdict.FORBIDDEN) {
             throw refusal(endpoint, way, current.allowed(endpoint, now));
         }
+    }
+
+    /** Null: the call is no downgrade. */
+    private static @Nullable String reason(@Nullable String declared, Verdict verdict) {
+        if (verdict == Verdict.PREFERRED && (declared == null || declared.equals(DowngradeHeader.BROWSER))) {
+            return null;
+        }
+        return declared == null ? DowngradeHeader.UNDECLARED : DowngradeHeader.reason(declared);
     }
 
     private static RegistryException refusal(String endpoint, Way way, List<Way> allowed) {

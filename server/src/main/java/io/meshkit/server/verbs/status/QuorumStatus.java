@@ -30,6 +30,7 @@ public final class QuorumStatus {
     private final Supplier<Optional<String>> trouble;
     private final AdminHorizon administrators;
     private final Liveness liveness = new Liveness();
+    private final LeaderHistory leaders = new LeaderHistory();
     private final Supplier<List<CertificateInUse>> certificates;
     private final long startedNanos = System.nanoTime();
 
@@ -58,6 +59,7 @@ public final class QuorumStatus {
         this.trouble = trouble;
         this.administrators = administrators;
         this.certificates = certificates;
+        leaders.follow(replica);
     }
 
     /** Whether this process can do its work; if not, only a new one can. */
@@ -101,6 +103,7 @@ public final class QuorumStatus {
                     .setFeatureLevel(StateMeta.featureLevel(snapshot))
                     .setFeatureLevelMax(FeatureLevel.NEWEST)
                     .addAllCertificates(certificates.get())
+                    .addAllLeaders(leaders.all())
                     .build();
         }
     }

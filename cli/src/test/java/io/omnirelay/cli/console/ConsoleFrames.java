@@ -1,0 +1,73 @@
+package io.omnirelay.cli.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnirelay.cli.Cli;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Records how long frames take while 10,000 peers and 100,000 shards scroll by. Runs in {@code .ci/console}. */
+@Timeout(900)
+class ConsoleFrames {
+    private static final int BASE_PORT = 21_300;
+    private static final Path RESULTS = Path.of("target", "console");
+
+    /** Four rows a frame, as a quick wheel does. Gives the median, the 95th percentile and the longest, in ms. */
+    private static final String SCROLL = """
+            (async () => {
+              const times = [];
+              let before = await new Promise(requestAnimationFrame);
+              while (times.length < 200) {
+                scrollBy(0, 120);
+                const now = await new Promise(requestAnimationFrame);
+                times.push(now - before);
+                before = now;
+              }
+              times.sort((a, b) => a - b);
+              return [100, 190, 199].map(rank => times[rank].toFixed(0)).join(' | ');
+            })()""";
+
+    @TempDir
+    Path directory;
+
+    @Test
+    void largeMesh_scrollsToItsLastRow() throws Exception {
+        Cli cli = new Cli(directory);
+        Cli.Result up =
+                cli.run("quorum", "up", "--nodes", "1", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
+        assertThat(up.exitCode()).as(up.err()).isZero();
+        RunningConsole console = RunningConsole.start(directory.resolve("quorum"));
+        try (Browser browser = Browser.open(directory.resolve("profile"))) {
+            console.fill(10_000, i -> """
+                    {"registerPeer": {"peer": {"id": "peer-%04d", "region": "r-%d", "zone": "z-%d"}}}""".formatted(i, i % 4, i % 3));
+            console.fill(100_000, i -> """
+                    {"upsertShard": {"shard": {"namespace": "orders", "shardId": "s-%05d", "ownerNodeId": "peer-%04d"}}}""".formatted(i, i % 10_000));
+            Files.writeString(
+                    Files.createDirectories(RESULTS).resolve("frames.md"),
+                    "| view | rows | median ms | 95 % | longest |\n|---|--:|--:|--:|--:|\n"
+                            + scroll(browser, console, "mesh", 10_000, "peer-9999")
+                            + scroll(browser, console, "shards", 100_000, "s-99999"));
+            assertThat(browser.complaints()).isEmpty();
+        } finally {
+            console.process().destroyForcibly();
+            cli.run("quorum", "down");
+        }
+    }
+
+    private static String scroll(Browser browser, RunningConsole console, String view, int rows, String last)
+            throws Exception {
+        browser.visit(console.address() + "/console#" + view);
+        // In steps: loading may take long, but must not stall.
+        for (int loaded = rows / 10; loaded <= rows; loaded += rows / 10) {
+            browser.await("document.querySelector('.table')?.ariaRowCount > " + loaded);
+        }
+        browser.save(RESULTS.resolve(view + ".png"), 1280, 900, false);
+        String times = browser.eval(SCROLL);
+        browser.eval("scrollTo(0, document.body.scrollHeight)");
+        browser.awaitText(last);
+        return "| " + view + " | " + rows + " | " + times + " |\n";
+    }
+}

@@ -1,0 +1,63 @@
+// Changes that wait for somebody else's consent.
+
+import {html} from './lit-html.js';
+import {button} from './action.js';
+import {Answer} from './answer.js';
+import {query} from './api.js';
+import {clock, who} from './format.js';
+import {link, place, replace} from './shell.js';
+
+const SHOWN = 50;
+const search = () => place().parameters.q ?? '';
+const approvals = new Answer(() => `meshkit/approvals?${query({search: search(), pageSize: SHOWN})}`, 1000);
+
+const decision = (approval, label, effect) => ({
+  verb: `${label}Mutation`,
+  on: {},
+  label,
+  title: `${label} ${approval.id}`,
+  path: `meshkit/approvals/${encodeURIComponent(approval.id)}:${label.toLowerCase()}`,
+  preview: () => html`<p>${effect}</p><pre>${approval.verb}\n${approval.mutation}</pre>`,
+  command: ['mesh', 'approvals', label.toLowerCase(), approval.id],
+});
+
+function card(approval, me) {
+  const {id, verb, requester, approvedBy: votes, approvalsRequired: required} = approval;
+  const isMine = requester === me.principal;
+  const mayVote = !isMine && !votes.some(vote => vote.principal === me.principal);
+  return html`
+    <section class="approval">
+      <h2>${verb} <a href=${link('audit', {kind: 'approval', name: id})}>${id}</a></h2>
+      <pre>${approval.mutation}</pre>
+      <dl>
+        <dt>Asked by</dt><dd title=${requester}>${isMine ? 'you' : who(requester)}</dd>
+        <dt>Policies</dt><dd>${approval.policies.join(', ')}</dd>
+        <dt>Approvals</dt><dd><span class=${votes.length >= required ? 'good' : ''}>${votes.length} of ${required}</span>${votes.map(vote => html`
+          <div title=${vote.principal}>${who(vote.principal)} <span class="soft">${clock(vote.at)}</span> ${vote.reason}</div>`)}</dd>
+        <dt>Ends</dt><dd>${clock(approval.expiresAt)}</dd>
+      </dl>
+      ${isMine && votes.length >= required ? html`<p>Make the change again, with the same reason and ticket and the approval ${id}.</p>` : ''}
+      <div class="actions">
+        ${mayVote ? button(decision(approval, 'Approve', `You agree that ${who(requester)} makes exactly this change, once:`)) : ''}
+        ${button(decision(approval, 'Reject', 'The request is removed, and this change is not made:'))}
+      </div>
+    </section>`;
+}
+
+export default {
+  title: 'Approvals',
+  answers: [approvals],
+
+  draw(live, me) {
+    const found = approvals.look();
+    return html`
+      <h1 class="hidden">Approvals</h1>
+      <div class="filters">
+        <input type="search" aria-label="Search" placeholder="Part of an id or a change" .value=${search()} @input=${e => replace({q: e.target.value})}>
+      </div>
+      ${approvals.problem ? html`<p class="problem" role="alert">${approvals.problem.message}</p>` : ''}
+      ${found?.approvals.length === 0 ? html`<p class="soft">${search() ? 'No approval matches.' : 'No change waits for an approval.'}</p>` : ''}
+      <div class="columns">${found?.approvals.map(each => card(each, me))}</div>
+      ${found?.nextCursor ? html`<p class="soft">There are more than these ${SHOWN}: search for yours.</p>` : ''}`;
+  },
+};

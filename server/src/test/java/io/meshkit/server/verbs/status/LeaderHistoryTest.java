@@ -1,0 +1,37 @@
+package io.meshkit.server.verbs.status;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.v1.LeaderSeen;
+import org.junit.jupiter.api.Test;
+
+class LeaderHistoryTest {
+    private final LeaderHistory history = new LeaderHistory();
+
+    @Test
+    void eachLeaderAndEachGap_isKeptOnceWithItsBeginning() {
+        history.note("", 0, 1_000);
+        history.note("a", 1, 2_000);
+        history.note("a", 1, 3_000);
+        history.note("", 2, 4_000);
+        history.note("", 3, 5_000);
+        history.note("b", 4, 6_000);
+        history.note("b", 5, 7_000);
+
+        assertThat(history.all())
+                .map(each -> each.getLeader() + "@" + each.getSince().getSeconds())
+                .containsExactly("a@2", "@4", "b@6", "b@7");
+    }
+
+    @Test
+    void beyondTheLimit_theOldestGoes() {
+        for (int term = 1; term <= LeaderHistory.ENTRIES_MAX + 1; term++) {
+            history.note("a", term, 0);
+        }
+
+        assertThat(history.all())
+                .hasSize(LeaderHistory.ENTRIES_MAX)
+                .map(LeaderSeen::getTerm)
+                .startsWith(2L);
+    }
+}
