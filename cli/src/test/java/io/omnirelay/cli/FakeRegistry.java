@@ -177,8 +177,8 @@ final class FakeRegistry implements AutoCloseable {
         return this;
     }
 
-    List<Call> calls() {
-        return calls;
+    /** Without ListRegions, which the client also asks by itself, at times of its own. */
+List<Call> calls() { return calls.stream().filter(call -> !call.method().equals("ListRegions")).toList();
     }
 
     List<Message> requests(String method) {

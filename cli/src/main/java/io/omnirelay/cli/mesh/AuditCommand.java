@@ -68,7 +68,7 @@ final class AuditCommand {
                             names = "--heads",
                             description = "Without what the records hold, for who may see no more: the role auditor.")
                     boolean heads) {
-        try (Session session = mesh.session()) {
+        try (Session session = mesh.sessionOfOneRegion()) {
             ListAuditRequest request = ListAuditRequest.newBuilder()
                     .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
                     .setActor(Texts.of(actor))
@@ -143,7 +143,7 @@ final class AuditCommand {
                     @Nullable
                     String after) {
         AuditVerification.Link link = after == null ? null : AuditVerification.Link.parse("--after", after);
-        try (Session session = mesh.session()) {
+        try (Session session = mesh.sessionOfOneRegion()) {
             AuditVerification.Verified verified =
                     new AuditVerification(session).run(link, mesh.global().node());
             AuditReport.show(verified, mesh.global().format(), mesh.streams());
@@ -173,7 +173,7 @@ final class AuditCommand {
         if (from < 0 || to < 0 || (to > 0 && from > to)) {
             throw GlobalOptions.invalid("--from", from + ", --to: '" + to, "revisions ≥ 1, from ≤ to");
         }
-        try (Session session = mesh.session()) {
+        try (Session session = mesh.sessionOfOneRegion()) {
             AuditWalk walk = new AuditWalk(session);
             CountAuditResponse count = walk.count();
             long newest = AuditWalk.newest(count);

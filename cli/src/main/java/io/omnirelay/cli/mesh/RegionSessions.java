@@ -38,7 +38,7 @@ final class RegionSessions implements AutoCloseable {
         this.mesh = mesh;
         this.meant = MeantQuorum.of(mesh.global().context(), mesh.streams());
         this.local = LocalRegions.around(meant.directory());
-        this.home = Session.ofOneRegion(mesh.global(), mesh.streams());
+        this.home = mesh.sessionOfOneRegion();
     }
 
     /** With the quorum that the context names. */

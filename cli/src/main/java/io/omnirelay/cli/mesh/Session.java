@@ -62,8 +62,9 @@ public final class Session implements AutoCloseable {
 
     /** A session whose calls stay with the named quorum, even if another region is the primary. */
     public static Session ofOneRegion(GlobalOptions global, Streams streams) {
-        return open(global, streams, TIMEOUT_DEFAULT, global.context(), false);
-    }
+        return ofOneRegion(global, streams, TIMEOUT_DEFAULT); }
+
+static Session ofOneRegion(GlobalOptions global, Streams streams, Duration timeoutDefault) { return open(global, streams, timeoutDefault, global.context(), false); }
 
     /** @param context a client.yaml or its directory, instead of the one that the options name */
     public static Session ofOneRegion(GlobalOptions global, Streams streams, Path context) {
@@ -114,7 +115,7 @@ public final class Session implements AutoCloseable {
             boolean followsPrimary) {
         MeshKitClientBuilder builder = context.toBuilder()
                 .settings(settings)
-                .transport(global.transport(streams.environment(), context.transport()));
+                .followPrimary(followsPrimary).transport(global.transport(streams.environment(), context.transport()));
         if (global.verbose()) {
             builder.onCall(new CallTrace(streams)::print);
         }
@@ -145,7 +146,7 @@ public final class Session implements AutoCloseable {
 
     /** A client for the same nodes that uses this transport only; the caller closes it. */
     public MeshKitClient over(TransportMode transport) {
-        return context.toBuilder().settings(settings).transport(transport).build();
+        return context.toBuilder().settings(settings).followPrimary(false).transport(transport).build();
     }
 
     public MeshKitClient client() {

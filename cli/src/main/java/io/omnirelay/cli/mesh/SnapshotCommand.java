@@ -80,7 +80,7 @@ final class SnapshotCommand {
                     String.valueOf(fullEvery != null ? fullEvery : keep),
                     "a directory that exists as the target: " + target + " is none");
         }
-        try (Session session = Session.open(mesh.global(), mesh.streams(), TIMEOUT_DEFAULT)) {
+        try (Session session = Session.ofOneRegion(mesh.global(), mesh.streams(), TIMEOUT_DEFAULT)) {
             SnapshotSaving saving = new SnapshotSaving(session, mesh, bytesPerSecond);
             Optional<BackupFile> saved = isDirectory ? saving.next(target, age) : Optional.of(saving.full(target));
             if (saved.isEmpty()) {
@@ -247,7 +247,7 @@ final class SnapshotCommand {
         }
         Streams streams = mesh.streams();
         List<BackupFile> files = BackupFolder.open(source).ofNewestQuorum();
-        try (Session session = Session.open(mesh.global(), streams, TIMEOUT_DEFAULT)) {
+        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
             Long wanted = time == null
                     ? revision
                     : Long.valueOf(

@@ -99,7 +99,7 @@ public final class ServerCommand {
             MethodDescriptor<Q, R> method, Q request, Consumer<List<R>> show) {
         int exitCode = 0;
         List<R> answers = new ArrayList<>();
-        try (Session session = Session.open(global, streams)) {
+        try (Session session = Session.ofOneRegion(global, streams)) {
             if (global.node() != null) {
                 show.accept(List.of(session.call(method, request)));
                 return 0;
