@@ -8,8 +8,8 @@ export OMNIRELAY_STATE_DIR=$work/state
 finish() {
     status=$?
     jobs -p | xargs -r kill -9 2>/dev/null || true
-    ./omnirelay quorum down --data "$quorum" >/dev/null 2>&1 || true
-    [ "$status" -eq 0 ] || tail -n 40 "$work"/*.log "$quorum"/node-*/log/console.log 2>/dev/null || true
+    "${launcher:-./omnirelay}" quorum down --data "$quorum" >/dev/null 2>&1 || true
+    [ "$status" -eq 0 ] || tail -n 40 "$work"/*.log "$quorum"/{,*/}node-*/log/console.log 2>/dev/null || true
     rm -rf "$work"
     exit "$status"
 }

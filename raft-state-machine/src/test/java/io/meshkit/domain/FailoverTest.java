@@ -144,6 +144,15 @@ class FailoverTest {
     }
 
     @Test
+    void forced_whileThePrimaryRefusesTheLink_isRefused() {
+        mesh.away.add("eu");
+        PromoteRegionRequest.Builder forced = mesh.promotion("us", "us").setForce(true);
+        forced.getObservedBuilderList().forEach(status -> status.setRefuses(true));
+
+        assertThat(mesh.mutate("us", forced.build()).error().getMessage()).contains("eu runs");
+    }
+
+    @Test
     void forced_firstFetchesWhatAnotherFollowerHas() {
         mesh.accept("eu", Make.register("a"));
         mesh.step("ap");

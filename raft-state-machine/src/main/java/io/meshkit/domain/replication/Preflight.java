@@ -71,6 +71,12 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> o
 
     private PreflightCheck away(RegionStatus primary) {
         RegionState state = primary.getState();
+        if (primary.getRefuses()) {
+            return failed(
+                    "primary",
+                    topology.primary() + " runs: " + primary.getProblem(),
+                    "mend the link, or stop its nodes first");
+        }
         if (!primary.getReachable()) {
             return passed("primary", topology.primary() + " does not answer");
         }

@@ -17,6 +17,9 @@ final class ProposalWindow {
     /** Counted for each command at least, so that the leader's queue keeps room for others. */
     private static final int COMMAND_BYTES_MIN = 2 << 10;
 
+    /** And for each record, so that no log entry takes long to apply. */
+    private static final int RECORD_BYTES_MIN = 1 << 10;
+
     private final LeaderLog log;
     private final Semaphore room = new Semaphore(BYTES);
     private final AtomicReference<@Nullable RegistryException> failure = new AtomicReference<>();
@@ -27,7 +30,10 @@ final class ProposalWindow {
 
     /** @throws RegistryException if this or an earlier command has failed */
     void propose(Command command, Runnable applied) throws InterruptedException {
-        int bytes = Math.clamp(command.getSerializedSize(), COMMAND_BYTES_MIN, BYTES);
+        long records = (long) command.getReplicate().getRecordsCount()
+                + command.getBackfill().getRecordsCount();
+        int bytes =
+                Math.clamp(Math.max(command.getSerializedSize(), records * RECORD_BYTES_MIN), COMMAND_BYTES_MIN, BYTES);
         check();
         log.disk().check(command);
         room.acquire(bytes);

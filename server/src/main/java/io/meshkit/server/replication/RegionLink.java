@@ -58,9 +58,16 @@ final class RegionLink implements AutoCloseable {
             return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - atNanos);
         }
 
-        Answer unreachable(String problem) {
+        Answer unreachable(String problem, boolean refuses) {
             return new Answer(
-                    status.toBuilder().setReachable(false).setProblem(problem).build(), ownSequence, ownLagMs, atNanos);
+                    status.toBuilder()
+                            .setReachable(false)
+                            .setProblem(problem)
+                            .setRefuses(refuses)
+                            .build(),
+                    ownSequence,
+                    ownLagMs,
+                    atNanos);
         }
     }
 
@@ -110,7 +117,7 @@ final class RegionLink implements AutoCloseable {
         CompletableFuture<Answer> next = Objects.requireNonNull(nextRound.get()).thenApply(done -> answer);
         askNow();
         return next.completeOnTimeout(
-                reachable ? last.unreachable("no answer within " + REFRESH_MS + " ms") : last,
+                reachable ? last.unreachable("no answer within " + REFRESH_MS + " ms", false) : last,
                 reachable ? REFRESH_MS : REFRESH_SILENT_MS,
                 TimeUnit.MILLISECONDS);
     }
@@ -203,8 +210,21 @@ final class RegionLink implements AutoCloseable {
         if (answer.status().getReachable()) {
             LOG.warn("region {} does not answer: {}", region.getName(), describe(e));
         }
-        answer = answer.unreachable(describe(e));
-        if (e instanceof RegistryException refusal && refusal.code() == ErrorCode.UNAUTHENTICATED) {
+        ErrorCode code = e instanceof RegistryException known ? known.code() : ErrorCode.INTERNAL;
+        answer = switch (code) {
+            case UNAUTHENTICATED ->
+                answer.unreachable(
+                        "it does not accept this node's replication.certificate, whose CA must be in tls.client.ca there;"
+                                + " it says: " + e.getMessage(),
+                        true);
+            case FORBIDDEN ->
+                answer.unreachable(
+                        "it lets this region read nothing: one of the two was removed, or is not added yet; it says: "
+                                + e.getMessage(),
+                        true);
+            default -> answer.unreachable(describe(e), false);
+        };
+        if (code == ErrorCode.UNAUTHENTICATED) {
             // A new connection shows a renewed certificate.
             client().reconnect();
         }

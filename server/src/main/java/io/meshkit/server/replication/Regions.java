@@ -31,8 +31,6 @@ import java.util.concurrent.TimeUnit;
  * whether its region is still the primary, and its connections are warm. Thread: any number.
  */
 public final class Regions implements ApplyListener {
-    /** A record of this age was written while this node ran. */
-    private static final long JUST_NOW_MS = 2_000;
 
     private final Replica replica;
     private final String quorumId;
@@ -45,6 +43,8 @@ public final class Regions implements ApplyListener {
     private volatile Topology newest = new Topology(Replication.getDefaultInstance());
     private volatile boolean caughtUp;
     private volatile String feedTrouble = "";
+    /** Whether there are links to all regions that the state had at the start. Used by the replicator alone. */
+    private boolean connected;
 
     public Regions(Replica replica, String quorumId, LinkIdentity identity) {
         this.replica = replica;
@@ -178,14 +178,13 @@ public final class Regions implements ApplyListener {
                 link.close();
             }
         }
-        long ageMs = System.currentTimeMillis()
-                - Times.unixMs(topology.record().getMeta().getUpdatedAt());
+
         for (Region region : topology.record().getRegionsList()) {
             if (!region.getQuorumId().equals(quorumId)) {
-                links.computeIfAbsent(
-                        region.getName(), name -> new RegionLink(this, region, Math.abs(ageMs) < JUST_NOW_MS).start());
+                links.computeIfAbsent(region.getName(), name -> new RegionLink(this, region, connected).start());
             }
         }
+        connected = caughtUp;
     }
 
     /** Whether writes pause until this node has heard from the region. */
@@ -223,6 +222,7 @@ public final class Regions implements ApplyListener {
         if (!caughtUp) {
             barrier.run();
             caughtUp = true;
+            connect();
         }
     }
 

@@ -1,0 +1,100 @@
+package io.meshkit.server;
+
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.TransportMode;
+import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.domain.replication.RegionSteps;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.v1.NodeAddress;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RegionStatus;
+import io.omnirelay.pki.Credential;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** A region of one node in this process, with real ports and TLS. Its store outlives a stop. */
+final class MemoryRegion implements AutoCloseable {
+    final String name;
+    final OrderedStore store = MemoryStore.create(RegistryStateMachine.TABLES);
+    final QuorumFiles files;
+    final MeshKitClient client;
+    MemoryNode node;
+    private final QuorumFiles.Member member;
+
+    MemoryRegion(Path directory, String name) throws IOException {
+        this.name = name;
+        files = QuorumFiles.create(
+                directory.resolve(name),
+                1,
+                Map.of("replication", "{certificate: tls/link.pem, key: tls/link.key, ca: tls/ca.pem}"));
+        member = files.members().getFirst();
+        Credential link = files.clientCertificate("link");
+        Files.writeString(tls("link.pem"), link.certificatePem());
+        Files.writeString(tls("link.key"), link.privateKeyPem());
+        client = MeshKitClient.builder()
+                .endpoint(new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
+                .ca(tls("server-ca.pem"))
+                .bearerToken(() -> QuorumFiles.ADMIN_TOKEN)
+                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
+                .transport(TransportMode.GRPC)
+                .followPrimary(false)
+                .build();
+    }
+
+    void trust(MemoryRegion other) throws IOException {
+        Files.writeString(tls("ca.pem"), other.files.clientCaPem(), StandardOpenOption.APPEND);
+    }
+
+    /** @param settings as key=value */
+    void start(String... settings) throws Exception {
+        node = MemoryNode.start(
+                ServerConfig.load(member.config(), Map.of(), List.of(settings)),
+                "test",
+                store,
+                System::currentTimeMillis);
+    }
+
+    Region.Builder region() {
+        return Region.newBuilder()
+                .setName(name)
+                .setQuorumId(files.clusterId().toString())
+                .setPrincipal("spiffe://" + files.clusterId() + "/link")
+                .addNodes(NodeAddress.newBuilder()
+                        .setNode(member.node())
+                        .setHost("127.0.0.1")
+                        .setHttpsPort(member.https())
+                        .setGrpcPort(member.grpc()));
+    }
+
+    RegionRow row() {
+        return RegionStates.row(store);
+    }
+
+    RegionStatus sees(MemoryRegion other) {
+        return RegionSteps.find(client.replication().status().getRegionsList(), other.name);
+    }
+
+    private Path tls(String file) {
+        return member.directory().resolve("tls").resolve(file);
+    }
+
+    @Override
+    public void close() {
+        client.close();
+        if (node != null) {
+            node.close();
+        }
+    }
+}

@@ -1,0 +1,258 @@
+package io.meshkit.server;
+
+import static io.meshkit.domain.records.PeerKind.PEER;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.records.ConfigKind;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.AddRegionRequest;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.ExchangeRegionStateRequest;
+import io.meshkit.v1.FollowPrimaryRequest;
+import io.meshkit.v1.LeaseState;
+import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.RegionComparison;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.RejoinRegionRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.StartReplicationRequest;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.v1.TransactionServiceGrpc;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What only the running parts of two regions can get wrong: links, feed, backfill, lessor. */
+@Timeout(180)
+class RegionLinkIT {
+    private static final MutationOptions WHY = MutationOptions.newBuilder()
+            .setReason("test")
+            .setChangeTicket("T-1")
+            .build();
+
+    private MemoryRegion eu;
+    private MemoryRegion us;
+
+    @BeforeEach
+    void create(@TempDir Path directory) throws IOException {
+        eu = new MemoryRegion(directory, "eu");
+        us = new MemoryRegion(directory, "us");
+    }
+
+    @AfterEach
+    void stop() {
+        us.close();
+        eu.close();
+    }
+
+    @Test
+    void lease_isThePrimarysAlone_andMovesWithTheFailover() throws Exception {
+        join();
+        long lease = register(eu, "a").getLease().getId();
+        caughtUp();
+
+        us.node.pass(Duration.ofDays(1));
+        assertThat(us.client.leases().summary().getAlive()).isZero();
+        assertThat(primaryNamedBy(() -> us.client.leases().keepAlive(List.of(lease))))
+                .isEqualTo("eu");
+        until(() -> eu.sees(us).getReachable() && us.sees(eu).getReachable());
+        eu.client
+                .replication()
+                .promote(promotion().setPauseMax(Times.duration(60_000)).build());
+        until(() -> us.row().getRole() == RegionRole.REGION_ROLE_PRIMARY);
+
+        assertThat(us.client.leases().keepAlive(List.of(lease)).getFirst().getState())
+                .isEqualTo(LeaseState.LEASE_STATE_ALIVE);
+        assertThat(primaryNamedBy(() -> eu.client.leases().keepAlive(List.of(lease))))
+                .isEqualTo("us");
+        us.node.pass(Duration.ofHours(2));
+        until(() -> eu.client.peers().get("a").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
+    }
+
+    @Test
+    void revision_largerThanAnyRequest_arrivesWhole_alsoWithoutHttp3() throws Exception {
+        join("http3.enabled=false");
+        TransactRequest.Builder all = TransactRequest.newBuilder();
+        for (int i = 0; i < 7; i++) {
+            eu.client.config().patch("c" + i, text("large", "x".repeat(250_000)), WHY);
+            all.addOperationsBuilder().getPatchConfigBuilder().setName("c" + i).setPatch(text("small", "y"));
+        }
+
+        eu.client.call(TransactionServiceGrpc.getTransactMethod(), all.build());
+        caughtUp();
+
+        assertThat(us.client
+                        .call(
+                                AuditServiceGrpc.getListAuditMethod(),
+                                ListAuditRequest.newBuilder()
+                                        .setVerb("Transact")
+                                        .build())
+                        .getEntries(0)
+                        .getChangesCount())
+                .isEqualTo(7);
+        assertThat(us.sees(eu).getTransport()).isNotEmpty().isNotEqualTo("http3");
+    }
+
+    @Test
+    void compactedPosition_isBackfilled_andDamageIsNamedAndMended() throws Exception {
+        join("journal.revisions-max=2", "journal.check-interval-ms=10");
+        register(eu, "a");
+        caughtUp();
+        us.node.close();
+        IntStream.range(0, 5).forEach(i -> eu.client.config().patch("c" + i, text("k", "v"), WHY));
+        until(() -> RegionStates.followFrom(eu.store, us.row().getPosition()) == 0);
+        us.start();
+        caughtUp();
+        assertThat(compared().getEqual()).isTrue();
+
+        WriteBatch damage = new WriteBatch();
+        damage.delete(Tables.RECORDS, ConfigKind.CONFIG.ref("c1").key());
+        damage.put(
+                Tables.RECORDS,
+                PEER.ref("a").key(),
+                us.client.peers().get("a").toBuilder().setZone("wrong").build().toByteArray());
+        us.store.write(damage);
+        assertThat(compared().getDifferencesList()).containsExactly("config c1 is missing in us", "peer a differs");
+        us.client.replication().rejoin(RejoinRegionRequest.getDefaultInstance());
+        caughtUp();
+        assertThat(compared().getEqual()).isTrue();
+    }
+
+    @Test
+    void formerPrimary_refusesItsFirstWriteAfterItsReturn() throws Exception {
+        join();
+        eu.node.close();
+        us.client.replication().promote(promotion().setForce(true).build());
+
+        eu.start();
+
+        assertThat(primaryNamedBy(() -> register(eu, "late"))).isEqualTo("us");
+    }
+
+    @Test
+    void newerEpoch_fromACallerThatIsNoRegion_isNotBelieved() throws Exception {
+        join();
+        RegionState.Builder claimed = us.client.replication().status().getOwn().toBuilder();
+        claimed.getReplicationBuilder().addEpochsBuilder().setEpoch(992).setRegion("us");
+
+        eu.client.call(
+                ReplicationServiceGrpc.getExchangeRegionStateMethod(),
+                ExchangeRegionStateRequest.newBuilder().setOwn(claimed).build());
+
+        assertThat(eu.client.replication().regions().getPrimary().getRegion()).isEqualTo("eu");
+    }
+
+    @Test
+    void certificateOfAnUntrustedQuorum_isNamedAsTheCause_andThePrimaryGoesOn() throws Exception {
+        eu.start();
+        us.start();
+        follow();
+
+        until(() -> us.sees(eu).getProblem().contains("certificate"));
+        assertThat(us.row().getRole()).isEqualTo(RegionRole.REGION_ROLE_BACKFILLING);
+        register(eu, "a");
+    }
+
+    @Test
+    void anotherQuorumAtARegionsAddress_isNamed() throws Exception {
+        join();
+
+        eu.client
+                .replication()
+                .addRegion(AddRegionRequest.newBuilder()
+                        .setRegion(us.region().setNodes(0, eu.region().getNodes(0)))
+                        .build());
+
+        until(() -> eu.sees(us).getProblem().startsWith("quorum " + eu.files.clusterId() + " answers at its address"));
+    }
+
+    private void join(String... settingsOfPrimary) throws Exception {
+        eu.trust(us);
+        us.trust(eu);
+        eu.start(settingsOfPrimary);
+        us.start();
+        follow();
+        caughtUp();
+    }
+
+    private void follow() {
+        eu.client
+                .replication()
+                .start(StartReplicationRequest.newBuilder()
+                        .setRegion(eu.region())
+                        .build());
+        Replication record = eu.client
+                .replication()
+                .addRegion(AddRegionRequest.newBuilder().setRegion(us.region()).build())
+                .getReplication();
+        us.client
+                .replication()
+                .follow(FollowPrimaryRequest.newBuilder().setReplication(record).build());
+    }
+
+    private void caughtUp() throws InterruptedException {
+        until(() -> us.row().getPosition().equals(eu.row().getPosition()));
+    }
+
+    private RegionComparison compared() {
+        return us.client.replication().verify().getComparisons(0);
+    }
+
+    private static PromoteRegionRequest.Builder promotion() {
+        return PromoteRegionRequest.newBuilder().setOptions(WHY).setRegion("us");
+    }
+
+    private static Peer register(MemoryRegion region, String id) {
+        return region.client
+                .call(
+                        PeerServiceGrpc.getRegisterPeerMethod(),
+                        RegisterPeerRequest.newBuilder()
+                                .setPeer(Peer.newBuilder().setId(id))
+                                .setLeaseTtl(Times.duration(3_600_000))
+                                .build())
+                .getPeer();
+    }
+
+    private static String primaryNamedBy(Runnable call) {
+        return catchThrowableOfType(RegistryException.class, call::run)
+                .detail()
+                .getPrimary()
+                .getRegion();
+    }
+
+    private static Struct text(String key, String value) {
+        return Struct.newBuilder()
+                .putFields(key, Value.newBuilder().setStringValue(value).build())
+                .build();
+    }
+
+    /** The test's timeout ends the wait. */
+    private static void until(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(20);
+        }
+    }
+}
