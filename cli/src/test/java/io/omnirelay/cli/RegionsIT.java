@@ -59,7 +59,7 @@ class RegionsIT {
 
     @AfterEach
     void down() {
-        run("quorum down --data @regions");
+        run("quorum down --grace 1 --data @regions");
     }
 
     @Test
@@ -111,7 +111,7 @@ class RegionsIT {
         Files.writeString(
                 second,
                 Files.readString(second.resolveSibling("client.yaml")).replace("tls/admin.", "../us/tls/admin."));
-        typed(0, "mesh approvals approve " + approval + " --context " + second);
+        typed(0, "mesh approvals approve " + approval + " --yes --context " + second);
 
         String planned = typed(0, promote + " --approval " + approval + AT_EU);
 
@@ -127,7 +127,7 @@ class RegionsIT {
     }
 
     private void loseThePrimary() throws Exception {
-        typed(0, "quorum down --data @regions/eu");
+        typed(0, "quorum down --grace 1 --data @regions/eu");
         write("unreplicated", "");
         kill("us");
         typed(0, "quorum up --wait 180 --data @regions/eu");
@@ -166,11 +166,13 @@ class RegionsIT {
     private void part() {
         typed(0, "mesh audit verify" + AT_EU);
         typed(0, "mesh snapshot save @mesh.backup" + AT_EU);
+        assertThat(typed(0, "mesh export")).contains("id: admin.eu").doesNotContain("id: local.", "id: region.");
         typed(0, "mesh replication remove eu --yes");
         typed(0, "mesh replication leave --yes" + AT_EU);
+        typed(0, "mesh snapshot restore @mesh.backup --replace" + WHY + AT_EU);
         typed(0, "mesh replication start other" + AT_EU);
         assertThat(typed(6, "mesh replication add us --from-context @regions/us" + AT_EU))
                 .contains("no loops");
-        assertThat(typed(0, "quorum down")).contains("eu/node-1 ", "us/node-1 ");
+        assertThat(typed(0, "quorum down --grace 1")).contains("eu/node-1 ", "us/node-1 ");
     }
 }

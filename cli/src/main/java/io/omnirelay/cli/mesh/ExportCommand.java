@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.Region;
 import io.omnirelay.cli.file.MeshFile;
 import io.omnirelay.cli.file.RecordKind;
 import io.omnirelay.cli.output.Format;
@@ -62,6 +63,8 @@ final class ExportCommand implements Callable<Integer> {
     @Nullable
     List<String> only;
 
+    private List<Region> regions = List.of();
+
     @Override
     public Integer call() {
         Streams streams = mesh.streams();
@@ -70,6 +73,9 @@ final class ExportCommand implements Callable<Integer> {
             if (only == null && QuorumLevel.isFirst(session, false)) {
                 // There can be none, and a member of the first release has no verb for them.
                 kinds.remove(RecordKind.REBALANCE_POLICY);
+            }
+            if (kinds.contains(RecordKind.BINDING)) {
+                regions = Regions.listIfAny(session).getRegionsList();
             }
             RecordVerbs verbs = new RecordVerbs(session.client(), session.settings(), session::reading);
             if (file == null) {
@@ -128,7 +134,7 @@ final class ExportCommand implements Callable<Integer> {
     /** The records as an import takes them; null if the caller may not read them, which is reported. */
     private @Nullable Iterator<Message> records(RecordVerbs verbs, RecordKind kind) {
         Iterator<Message> records = verbs.all(kind)
-                .filter(record -> !isOfFirstStart(record))
+                .filter(record -> !isOfFirstStart(record) && !isOfRegions(record))
                 .<Message>map(kind::importable)
                 .iterator();
         try {
@@ -150,5 +156,12 @@ final class ExportCommand implements Callable<Integer> {
         return record instanceof Binding binding
                 && binding.getMeta().getVersion() == 1
                 && binding.getMeta().getUpdatedBy().startsWith("meshkit:");
+    }
+
+    /** Whether replication has made it: for a region's link, or as the new name of one of the first start. */
+    private boolean isOfRegions(Message record) {
+        return record instanceof Binding binding
+                && (binding.getId().matches("local\\.b-[0-9a-f]{16}")
+                        || regions.stream().anyMatch(region -> binding.getId().equals("region." + region.getName())));
     }
 }

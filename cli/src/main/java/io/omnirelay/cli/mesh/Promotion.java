@@ -62,7 +62,7 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
     int forced(PromoteRegionRequest request) {
         Session target = sessions.of(request.getRegion());
         // A status waits for the dead region, so it is asked for only if there seems to be nothing to do.
-        if (RegionSessions.list(target, target.settings().deadline())
+        if (Regions.list(target, target.settings().deadline())
                 .getPrimary()
                 .getRegion()
                 .equals(request.getRegion())) {

@@ -4,10 +4,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.meshkit.v1.ListRegionsRequest;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.Region;
-import io.meshkit.v1.ReplicationServiceGrpc;
 import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.MeantQuorum;
 import io.omnirelay.cli.output.FileTrouble;
@@ -63,7 +61,7 @@ final class RegionSessions implements AutoCloseable {
 
     private boolean answers(Session session) {
         try {
-            list(session, glance());
+            Regions.list(session, glance());
             return true;
         } catch (RegistryException e) {
             return !e.code().retryable();
@@ -74,17 +72,9 @@ final class RegionSessions implements AutoCloseable {
         return mesh.global().settings(GLANCE).deadline();
     }
 
-    static ListRegionsResponse list(Session session, Duration limit) {
-        return session.client()
-                .call(
-                        ReplicationServiceGrpc.getListRegionsMethod(),
-                        ListRegionsRequest.getDefaultInstance(),
-                        session.settings().withDeadline(limit));
-    }
-
     private ListRegionsResponse listing(Duration limit) {
         if (listing == null) {
-            listing = list(home, limit);
+            listing = Regions.list(home, limit);
         }
         return listing;
     }
@@ -92,12 +82,10 @@ final class RegionSessions implements AutoCloseable {
     /** False also for a server that is too old to know of regions. */
     boolean isRegion(String name) {
         try {
-            return find(listing(home.settings().deadline()), name).isPresent();
+            listing = Regions.listIfAny(home);
+            return find(listing, name).isPresent();
         } catch (RegistryException e) {
-            if (!e.code().retryable()) {
-                listing = ListRegionsResponse.getDefaultInstance();
-                return false;
-            }
+
             throw sibling(name).isPresent() ? Promotion.withoutPrimary(e) : e;
         }
     }

@@ -7,11 +7,14 @@ import io.meshkit.v1.FailoverEpoch;
 import io.meshkit.v1.FailoverStep;
 import io.meshkit.v1.GetReplicationStatusRequest;
 import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.ListRegionsRequest;
+import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,6 +26,26 @@ public final class Regions {
         return session.call(
                 ReplicationServiceGrpc.getGetReplicationStatusMethod(),
                 GetReplicationStatusRequest.getDefaultInstance());
+    }
+
+    static ListRegionsResponse list(Session session, Duration limit) {
+        return session.client()
+                .call(
+                        ReplicationServiceGrpc.getListRegionsMethod(),
+                        ListRegionsRequest.getDefaultInstance(),
+                        session.settings().withDeadline(limit));
+    }
+
+    /** As {@link #list}; none if the server refuses for good, as one does that is too old to know of regions. */
+    static ListRegionsResponse listIfAny(Session session) {
+        try {
+            return list(session, session.settings().deadline());
+        } catch (RegistryException e) {
+            if (e.code().retryable()) {
+                throw e;
+            }
+            return ListRegionsResponse.getDefaultInstance();
+        }
     }
 
     /** The current one, which names the primary; the default if nothing is replicated. */
@@ -64,7 +87,7 @@ public final class Regions {
                 warnings.add(name + " is invalidated, with " + changes(state.getLostRecords())
                         + " that the primary lacks: omnirelay mesh replication rejoin " + name);
             } else if (!state.getTrouble().isEmpty()) {
-                warnings.add(name + ": " + state.getTrouble());
+                warnings.add((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble());
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
                 warnings.add(name + " still copies the records, and cannot take over yet");
             } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {

@@ -131,8 +131,7 @@ final class ReplicationCommand {
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             Session home = sessions.home();
-            String region =
-                    RegionSessions.list(home, home.settings().deadline()).getRegion();
+            String region = Regions.list(home, home.settings().deadline()).getRegion();
             if (!region.isEmpty()) {
                 flags.confirm("detach", region, mesh.streams());
             }

@@ -6,6 +6,7 @@ import io.meshkit.v1.FailoverEpoch;
 import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.PreflightCheck;
 import io.meshkit.v1.RegionComparison;
+import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationPosition;
@@ -26,8 +27,8 @@ final class ReplicationTexts {
             .state("ROLE", region -> Names.of(region.getState().getRole()))
             .state("LINK", region -> region.getReachable() ? "up" : "down")
             .text("POSITION", region -> position(region.getState().getPosition()))
-            .number("BEHIND", RegionStatus::getLagRecords)
-            .heavy("LAG", region -> time(Durations.toMillis(region.getLag())))
+            .number("BEHIND", region -> hasLag(region) ? Long.toString(region.getLagRecords()) : "")
+            .heavy("LAG", region -> hasLag(region) ? time(Durations.toMillis(region.getLag())) : "")
             .text("SILENT", region -> region.getReachable() ? "" : Names.of(region.getSilentFor()))
             .text("TRANSPORT", RegionStatus::getTransport)
             .build();
@@ -101,6 +102,11 @@ final class ReplicationTexts {
                     check.getFound(),
                     out);
         }
+    }
+
+    /** For the others, 0 would read as up to date. */
+    private static boolean hasLag(RegionStatus region) {
+        return region.getState().getRole() == RegionRole.REGION_ROLE_FOLLOWER;
     }
 
     private static String position(ReplicationPosition position) {
