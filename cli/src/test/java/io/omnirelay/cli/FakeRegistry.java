@@ -91,6 +91,7 @@ final class FakeRegistry implements AutoCloseable {
     private final Path context;
 
     FakeRegistry(Path directory) throws IOException {
+        answers.put("ListRegions", request -> null);
         CertificateAuthority authority = CertificateAuthority.create("test ca", Duration.ofHours(1));
         Credential credential = authority.issue(
                 CertificateRequest.forServer("node-1", List.of("127.0.0.1"), null, Duration.ofHours(1)));
@@ -178,7 +179,10 @@ final class FakeRegistry implements AutoCloseable {
     }
 
     /** Without ListRegions, which the client also asks by itself, at times of its own. */
-List<Call> calls() { return calls.stream().filter(call -> !call.method().equals("ListRegions")).toList();
+    List<Call> calls() {
+        return calls.stream()
+                .filter(call -> !call.method().equals("ListRegions"))
+                .toList();
     }
 
     List<Message> requests(String method) {

@@ -169,7 +169,7 @@ class RegionsIT {
         assertThat(typed(0, "mesh export")).contains("id: admin.eu").doesNotContain("id: local.", "id: region.");
         typed(0, "mesh replication remove eu --yes");
         typed(0, "mesh replication leave --yes" + AT_EU);
-        typed(0, "mesh snapshot restore @mesh.backup --replace" + WHY + AT_EU);
+        typed(0, "mesh snapshot restore @mesh.backup --replace --former @former.backup" + WHY + AT_EU);
         typed(0, "mesh replication start other" + AT_EU);
         assertThat(typed(6, "mesh replication add us --from-context @regions/us" + AT_EU))
                 .contains("no loops");
