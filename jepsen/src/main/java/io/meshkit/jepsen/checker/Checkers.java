@@ -86,6 +86,9 @@ public final class Checkers {
         checkers.put("idem", List.of(new ExactlyOnce()));
         checkers.put("lease", List.of(new Leases()));
         checkers.put("lock", List.of(Fencing.ofLocks(), new Mutex()));
+        checkers.put(
+                "mirror",
+                List.of(new Prefix(), new OldEpochs(), new NothingLost(), new ListedLosses(), new WritesResume()));
         checkers.put("own", List.of(new EffectiveOwners(), new FormerOwners(), new OwnedAgain(), new PlansEnd()));
         checkers.put("rbac", List.of(new Authorization()));
         checkers.put("register", List.of(new Linearizable(budget)));

@@ -33,6 +33,9 @@ public final class Cluster implements AutoCloseable {
 
     private final Path directory;
     private final Network network;
+    /** What stands before a node's id in the network. */
+    private final String prefix;
+
     private final Distribution first;
     /** Includes nodes that are not members yet, or no longer. */
     private final List<Node> everyone = new ArrayList<>();
@@ -43,14 +46,19 @@ public final class Cluster implements AutoCloseable {
     private ClientContext context;
     private MeshKitClient observer;
 
-    private Cluster(Path directory, Network network, ClientContext context, Distribution first) {
+    private Cluster(Path directory, Network network, String prefix, ClientContext context, Distribution first) {
+        this.prefix = prefix;
         this.directory = directory;
         this.network = network;
         this.first = first;
         this.context = context;
         for (Endpoint endpoint : context.endpoints()) {
             everyone.add(new Node(
-                    endpoint.node(), directory.resolve(endpoint.node()), network.enter(endpoint.node()), "new", first));
+                    endpoint.node(),
+                    directory.resolve(endpoint.node()),
+                    network.enter(prefix + endpoint.node()),
+                    "new",
+                    first));
         }
         members.addAll(everyone);
         this.observer = MeshKitClient.open(context);
@@ -63,16 +71,19 @@ public final class Cluster implements AutoCloseable {
      * @param first     the version that creates the files, and that every node runs at first
      */
     public static Cluster create(Path directory, Network network, Distribution first) throws IOException {
+        return create(directory, network, "", first);
+    }
+
+    /** One of several quorums, on the hosts of the network whose names are the prefix and a node's id. */
+    public static Cluster create(Path directory, Network network, String prefix, Distribution first)
+            throws IOException {
+        Map<String, String> hosts = network.addresses();
+        hosts.keySet().removeIf(host -> !host.startsWith(prefix));
         Commands.run(
                 first.omnirelay(List.of(
-                        "quorum",
-                        "init",
-                        "--data",
-                        directory.toString(),
-                        "--host",
-                        String.join(",", network.addresses().values()))),
+                        "quorum", "init", "--data", directory.toString(), "--host", String.join(",", hosts.values()))),
                 "");
-        return new Cluster(directory, network, ClientContext.load(directory), first);
+        return new Cluster(directory, network, prefix, ClientContext.load(directory), first);
     }
 
     /** node-1 … node-N, as {@code quorum init} names them. */
@@ -97,6 +108,11 @@ public final class Cluster implements AutoCloseable {
     /** An administrator's client. */
     public synchronized MeshKitClient operator() {
         return observer;
+    }
+
+    /** Writes NAME.pem and NAME.key, a client certificate of this quorum's CA, into the directory. */
+    public void issue(Path into, String name, String spiffeId) throws IOException {
+        NewcomerFiles.writeClient(directory, into, name, spiffeId);
     }
 
     /** The ids of the members. */
@@ -132,10 +148,13 @@ public final class Cluster implements AutoCloseable {
     /** Creates a node that is to join: its network and its files. It is not started, and not a member yet. */
     public synchronized Node newcomer() throws IOException, InterruptedException {
         String id = names(everyone.size() + 1).getLast();
-        network.join(id);
+        network.join(prefix + id);
         Endpoint pattern = context.endpoints().getFirst();
         Endpoint endpoint = new Endpoint(
-                id, Objects.requireNonNull(network.addresses().get(id)), pattern.httpsPort(), pattern.grpcPort());
+                id,
+                Objects.requireNonNull(network.addresses().get(prefix + id)),
+                pattern.httpsPort(),
+                pattern.grpcPort());
         List<Endpoint> known = members.stream().map(this::endpoint).toList();
         NewcomerFiles.write(directory, context, endpoint, known);
         List<Endpoint> endpoints = new ArrayList<>(context.endpoints());
@@ -151,7 +170,7 @@ public final class Cluster implements AutoCloseable {
                 context.transport());
         former.add(observer);
         observer = MeshKitClient.open(context);
-        Node node = new Node(id, directory.resolve(id), network.enter(id), "join", first);
+        Node node = new Node(id, directory.resolve(id), network.enter(prefix + id), "join", first);
         everyone.add(node);
         preparations.forEach(preparation -> preparation.accept(node));
         return node;

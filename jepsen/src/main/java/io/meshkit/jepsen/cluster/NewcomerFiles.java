@@ -45,6 +45,10 @@ final class NewcomerFiles {
         Files.writeString(directory.resolve("server.yaml"), yaml(context, node, known));
     }
 
+    static void writeClient(Path quorum, Path into, String name, String spiffeId) throws IOException {
+        write(into, name, authority(quorum, "ca").issue(CertificateRequest.forClient(name, spiffeId, VALIDITY)));
+    }
+
     private static CertificateAuthority authority(Path quorum, String name) throws IOException {
         try {
             return CertificateAuthority.load(

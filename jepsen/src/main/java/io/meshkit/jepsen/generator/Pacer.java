@@ -1,5 +1,6 @@
 package io.meshkit.jepsen.generator;
 
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
@@ -25,6 +26,7 @@ public final class Pacer {
     private final AtomicLong taken = new AtomicLong();
     private volatile BooleanSupplier wantsMore = () -> false;
     private volatile boolean stopped;
+    private volatile long forgetNanos = Long.MAX_VALUE;
 
     /** @param rate operations per second, > 0 */
     public Pacer(double rate, long limitNanos, LongSupplier clockNanos) {
@@ -58,6 +60,8 @@ public final class Pacer {
      * @return false once time is up, or after {@link #stop}
      */
     public boolean await() {
+        long oldest = (long) ((clockNanos.getAsLong() - startNanos - forgetNanos) / nanosPerOperation);
+        taken.accumulateAndGet(oldest, Math::max);
         long dueNanos = (long) (taken.getAndIncrement() * nanosPerOperation);
         while (!stopped && !Thread.currentThread().isInterrupted()) {
             long now = clockNanos.getAsLong() - startNanos;
@@ -75,6 +79,11 @@ public final class Pacer {
     /** Extends the time while this condition holds. */
     public void goOnWhile(BooleanSupplier condition) {
         wantsMore = condition;
+    }
+
+    /** Drops operations that are later than this, so that the rate after a long outage is the offered one again. */
+    public void forgetAfter(Duration late) {
+        forgetNanos = late.toNanos();
     }
 
     /** Ends it early. */

@@ -110,6 +110,11 @@ public final class Network implements AutoCloseable {
         Commands.run(List.of("nft", "-f", "-"), NftRules.block(links, addresses()));
     }
 
+    /** From now on no call gets through on exactly these links; calls in the other direction still get their answers. */
+    public void blockCalls(Collection<Link> links) throws IOException {
+        Commands.run(List.of("nft", "-f", "-"), NftRules.blockCalls(links, addresses()));
+    }
+
     /** Drops this percentage of packets on these links, from now on. */
     public void lose(Collection<Link> links, int percent) throws IOException {
         Commands.run(List.of("nft", "-f", "-"), NftRules.lose(links, addresses(), percent));
@@ -123,11 +128,12 @@ public final class Network implements AutoCloseable {
     /** Ends all packet loss. */
     public void heal() throws IOException {
         block(Set.of());
+        blockCalls(Set.of());
         lose(Set.of(), 0);
         isolate(Set.of());
     }
 
-    /** Packets that {@link #block} has dropped so far. */
+    /** Packets that {@link #block} and {@link #blockCalls} have dropped so far. */
     public long blocked() throws IOException {
         return packets("blocked");
     }

@@ -10,8 +10,8 @@ import java.util.stream.Collectors;
 /**
  * The packet filter as nft's text, and its counters as nft's JSON. Pure.
  *
- * <p>Two sets of (source, destination) pairs: one for links that drop everything, one for links that drop some packets;
- * and a set of addresses that nothing reaches. The rules match addresses only, so they apply to TCP and UDP alike. They are in the forward hook, which only packets
+ * <p>Sets of (source, destination) pairs for links that drop everything, calls, or some packets;
+ * and a set of addresses that nothing reaches. The rules apply to TCP and UDP alike. They are in the forward hook, which only packets
  * between nodes pass.
  */
 final class NftRules {
@@ -28,6 +28,7 @@ final class NftRules {
                   set blocked { type ipv4_addr . ipv4_addr; }
                   set lossy { type ipv4_addr . ipv4_addr; }
                   set apart { type ipv4_addr; }
+                  set unheard { type ipv4_addr . ipv4_addr; }
                   counter blocked { }
                   counter lost { }
                   counter apart { }
@@ -35,6 +36,7 @@ final class NftRules {
                   chain forward {
                     type filter hook forward priority 0; policy accept;
                     ip saddr . ip daddr @blocked counter name "blocked" drop
+                    ip saddr . ip daddr @unheard meta l4proto { tcp, udp } th dport < 32768 counter name "blocked" drop
                     ip saddr . ip daddr @lossy jump loss
                     ip saddr @apart counter name "apart" drop
                     ip daddr @apart counter name "apart" drop
@@ -46,6 +48,11 @@ final class NftRules {
     /** Replaces the links that drop everything, atomically. */
     static String block(Collection<Link> links, Map<String, String> addresses) {
         return replace(BLOCKED, links, addresses);
+    }
+
+    /** Replaces the links that drop what goes to a server's port. Answers go to ephemeral ports, from 32768, and pass. */
+    static String blockCalls(Collection<Link> links, Map<String, String> addresses) {
+        return replace("unheard", links, addresses);
     }
 
     /** Replaces the links that drop some packets, atomically. */

@@ -132,7 +132,7 @@ final class Faults implements AutoCloseable {
         }
     }
 
-    private static String shown(Fault fault) {
+    static String shown(Fault fault) {
         return fault.hasShown() ? "shown by " + fault.evidence() : "NOT SHOWN: " + fault.evidence();
     }
 

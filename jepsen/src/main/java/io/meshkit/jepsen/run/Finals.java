@@ -2,7 +2,6 @@ package io.meshkit.jepsen.run;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
@@ -20,7 +19,6 @@ import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
-import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import java.time.Duration;
 import java.util.List;
@@ -114,17 +112,7 @@ final class Finals {
         json.addProperty("rev", entry.getRevision());
         json.addProperty("request", entry.getRequestId());
         json.addProperty("actor", entry.getActor());
-        JsonArray changes = new JsonArray();
-        for (RecordChange change : entry.getChangesList()) {
-            String key = records.key(change.getKind(), change.getName());
-            if (key != null) {
-                JsonObject one = new JsonObject();
-                one.addProperty("key", key);
-                one.add("value", change.hasAfter() ? records.value(change.getAfter()) : JsonNull.INSTANCE);
-                changes.add(one);
-            }
-        }
-        json.add("changes", changes);
+        json.add("changes", records.changes(entry));
         return json;
     }
 

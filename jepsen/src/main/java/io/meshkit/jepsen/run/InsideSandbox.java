@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -26,7 +27,8 @@ final class InsideSandbox {
         Capabilities capabilities = Probe.inside();
         print.println("This machine can do:");
         print.print(capabilities.toTable());
-        Skips skips = Skips.of(options.nemeses(), capabilities);
+        // The faults of regions need only the network.
+        Skips skips = Skips.of(options.isMirror() ? List.of() : options.nemeses(), capabilities);
         skips.skipped().forEach(skip -> print.println("SKIPPED " + skip.what() + ": " + skip.why()));
         if (!skips.forbidden(options).isEmpty()) {
             print.println("UNKNOWN: --require forbids to skip " + skips.forbidden(options));
@@ -36,7 +38,7 @@ final class InsideSandbox {
             print.println("UNKNOWN: cannot run here: no network between nodes can be made");
             return Verdict.UNKNOWN.exitCode();
         }
-        if (!options.nemeses().isEmpty() && skips.doable().isEmpty()) {
+        if (!skips.skipped().isEmpty() && skips.doable().isEmpty()) {
             Files.createDirectories(options.out());
             Files.writeString(
                     options.out().resolve(Matrix.SKIPPED),
@@ -49,7 +51,9 @@ final class InsideSandbox {
         print.println("again: " + options.command());
         RunResult result;
         try {
-            result = new Run(options, skips.doable(), skips, print).run();
+            result = options.isMirror()
+                    ? new MirrorRun(options, print).run(skips)
+                    : new Run(options, skips.doable(), skips, print).run();
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
             print.println("UNKNOWN: the run could not be done: " + e.getMessage());
             return Verdict.UNKNOWN.exitCode();

@@ -27,9 +27,14 @@ final class Remains {
 
     /** Copies the logs of every node to {@code logs/<node>/}. */
     static void keepLogs(Cluster cluster, Path out) throws IOException {
+        keepLogs(cluster, out, "");
+    }
+
+    /** Of one of several quorums: to {@code logs/<region>/<node>/}. */
+    static void keepLogs(Cluster cluster, Path out, String region) throws IOException {
         for (Node node : cluster.everyone()) {
             Path from = node.directory().resolve("log");
-            Path to = Files.createDirectories(out.resolve(LOGS).resolve(node.id()));
+            Path to = Files.createDirectories(out.resolve(LOGS).resolve(region).resolve(node.id()));
             if (!Files.isDirectory(from)) {
                 continue;
             }

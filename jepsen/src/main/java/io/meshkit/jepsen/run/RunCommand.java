@@ -6,6 +6,7 @@ import io.meshkit.jepsen.client.Transports;
 import io.meshkit.jepsen.cluster.Distribution;
 import io.meshkit.jepsen.nemesis.Nemeses;
 import io.meshkit.jepsen.os.Sandbox;
+import io.meshkit.jepsen.region.RegionFaults;
 import io.meshkit.jepsen.workload.Workloads;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -39,6 +40,8 @@ import picocli.CommandLine.Spec;
             "loss:PERCENT, disk-full, disk-low, power, torn-write, bitflip, clock, member, install, wipe,",
             "transfer; upgrade: from the version of --former to this one, half-way back, and forward again.",
             "Of the workload own: worker:kill|pause|cut|retire|drain; kill:plan: the leader, during a plan.",
+            "Workload mirror runs alone, on two regions of --nodes each (also 1). Its faults: failover,",
+            "failover:kill, region:kill|pause, link:one-way|cut; each comes once, however short the time.",
             "",
             "Everything happens in private network, mount and process namespaces (as root, or by unprivileged",
             "user namespaces) and ends with them. What this machine cannot do is skipped with its reason.",
@@ -169,14 +172,14 @@ public final class RunCommand implements Callable<Integer> {
     private RunOptions options() {
         List<String> asked = workloads.isEmpty() ? List.of("register") : workloads;
         for (String workload : asked) {
-            if (!runnable().contains(workload)) {
-                throw wrong("no workload '" + workload + "'; there are " + String.join(", ", runnable()));
+            if (!runnable().contains(workload) && !workload.equals(MirrorRun.WORKLOAD)) {
+                throw wrong("no workload '" + workload + "'; there are " + String.join(", ", Checkers.workloads()));
             }
         }
         if (Set.copyOf(asked).size() != asked.size()) {
             throw wrong("--workload: " + String.join(",", asked) + " names one twice");
         }
-        if (nodes != 3 && nodes != 5 && nodes != 7) {
+        if (nodes != 3 && nodes != 5 && nodes != 7 && !(nodes == 1 && asked.contains(MirrorRun.WORKLOAD))) {
             throw wrong("--nodes: " + nodes + " is not 3, 5 or 7");
         }
         if (timeLimit < 1 || !(rate > 0) || quietMs < 1 || faultMs < 1) {
@@ -209,6 +212,15 @@ public final class RunCommand implements Callable<Integer> {
                     former == null ? Distribution.own() : Distribution.in(former),
                     applications,
                     "omnirelay jepsen run " + String.join(" ", arguments(asked, drawn)));
+            if (options.isMirror()) {
+                MirrorRun.check(options);
+                return options;
+            }
+            for (String nemesis : nemeses) {
+                if (RegionFaults.NAMES.contains(nemesis)) {
+                    throw wrong("--nemesis: " + nemesis + " needs --workload " + MirrorRun.WORKLOAD);
+                }
+            }
             nemeses.forEach(Nemeses::of); // Throws if one is unknown.
             if (!asked.contains(Nemeses.OWN)) {
                 for (String nemesis : nemeses) {
@@ -292,7 +304,7 @@ public final class RunCommand implements Callable<Integer> {
         return exitCode;
     }
 
-    /** The workloads that can be both run and checked. */
+    /** The workloads that can be both run on one quorum and checked. */
     static List<String> runnable() {
         return Workloads.names().stream().filter(Checkers.workloads()::contains).toList();
     }

@@ -77,4 +77,9 @@ record RunOptions(
                 .anyMatch(name -> List.of(nemesis.split("\\+")).stream()
                         .anyMatch(part -> part.equals(name) || part.startsWith(name + ":")));
     }
+
+    /** Whether it is a run of two regions. */
+    boolean isMirror() {
+        return workloads.contains(MirrorRun.WORKLOAD);
+    }
 }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Registers as config documents: key k is document {@code jepsen.k}, and its value is the member {@code v}. */
 public final class Documents {
-    static final String PREFIX = "jepsen.";
+    public static final String PREFIX = "jepsen.";
     private static final String MEMBER = "v";
     private static final int PAGE_SIZE = 500;
 
@@ -58,7 +58,7 @@ public final class Documents {
     }
 
     /** Null if there is no document. */
-    static JsonElement value(@Nullable ConfigDocument document) {
+    public static JsonElement value(@Nullable ConfigDocument document) {
         if (document == null) {
             return JsonNull.INSTANCE;
         }
@@ -70,7 +70,7 @@ public final class Documents {
     }
 
     /** Documents as registers in the audit log and the state. */
-    static final Records RECORDS = new Records() {
+    public static final Records RECORDS = new Records() {
         @Override
         public boolean areJudged() {
             return true;

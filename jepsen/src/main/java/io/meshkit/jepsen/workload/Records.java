@@ -1,8 +1,13 @@
 package io.meshkit.jepsen.workload;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,4 +60,19 @@ public interface Records {
 
     /** All records of the kinds that the workload makes. */
     List<RegistryRecord> all(Reader reader);
+
+    /** What the entry did to these records, for the history: key and value, which is null after a deletion. */
+    default JsonArray changes(AuditEntry entry) {
+        JsonArray changes = new JsonArray();
+        for (RecordChange change : entry.getChangesList()) {
+            String key = key(change.getKind(), change.getName());
+            if (key != null) {
+                JsonObject one = new JsonObject();
+                one.addProperty("key", key);
+                one.add("value", change.hasAfter() ? value(change.getAfter()) : JsonNull.INSTANCE);
+                changes.add(one);
+            }
+        }
+        return changes;
+    }
 }

@@ -41,6 +41,8 @@ class RunCommandTest {
                 "--workload=register,lokc|no workload 'lokc'",
                 "--workload=register,lock,register|names one twice",
                 "--nodes=4|--nodes: 4",
+                "--workload=mirror,lock|mirror runs alone",
+                "--nemesis=link:cut|needs --workload mirror",
                 "--time-limit=0|must be positive",
                 "--rate=0|must be positive",
                 "--rate=NaN|must be positive",

@@ -1,0 +1,88 @@
+package io.meshkit.jepsen.region;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.client.Watch;
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.net.Network;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.WatchEvent;
+import io.meshkit.v1.WatchRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * A planned failover in one of whose steps a leader is killed.
+ *
+ * @param ofSource that of the region which hands over; else the target's
+ */
+record LeaderKill(boolean ofSource, FailoverStep step) {
+    /** Long enough for an election or a restart, so that the failover must go on. */
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(60);
+
+    static List<LeaderKill> all() {
+        return Stream.of(
+                        FailoverStep.FAILOVER_STEP_WRITES_STOPPED,
+                        FailoverStep.FAILOVER_STEP_HANDED_OVER,
+                        FailoverStep.FAILOVER_STEP_DONE)
+                .flatMap(step -> Stream.of(new LeaderKill(true, step), new LeaderKill(false, step)))
+                .toList();
+    }
+
+    /** @return whether the leader died within the step, which may last only milliseconds */
+    boolean perform(Operator operator, Network network) throws IOException, InterruptedException {
+        operator.awaitFit();
+        Site source = operator.primary();
+        Site target = operator.follower();
+        Site hit = ofSource ? source : target;
+        Node leader = hit.cluster().node(Patiently.until("a leader", hit.cluster()::leader, id -> !id.isEmpty()));
+        boolean last = step == FailoverStep.FAILOVER_STEP_DONE;
+        CompletableFuture<Long> killedAtMs = new CompletableFuture<>();
+        // The region that writes the step tells of it first.
+        try (Watch watch = killAtStep(last ? target : source, leader, killedAtMs)) {
+            Patiently.until("the watch of the failover", watch::resumeToken, token -> !token.isEmpty());
+            if (step == FailoverStep.FAILOVER_STEP_WRITES_STOPPED) {
+                // Holds the failover in this step: the target cannot read the last change.
+                network.blockCalls(target.linksTo(source));
+            }
+            if (!operator.begin(toString(), PAUSE_MAX)) {
+                return false;
+            }
+            Patiently.until("the step " + step, killedAtMs::isDone, done -> done);
+        } finally {
+            network.heal();
+        }
+        Failover ended = operator.awaitEnd();
+        return killedAtMs.join() > 0 && (last || killedAtMs.join() < Timestamps.toMillis(ended.getEndedAt()));
+    }
+
+    private Watch killAtStep(Site watched, Node leader, CompletableFuture<Long> killedAtMs) {
+        return watched.admin()
+                .watch(WatchRequest.newBuilder().addKinds("replication").build(), message -> {
+                    for (WatchEvent event : message.getChange().getEventsList()) {
+                        if (event.getRecord().getReplication().getFailover().getStep() == step
+                                && !killedAtMs.isDone()) {
+                            try {
+                                long now = System.currentTimeMillis();
+                                boolean killed = leader.kill();
+                                if (watched.cluster().nodes().size() == 1) {
+                                    leader.start();
+                                }
+                                killedAtMs.complete(killed ? now : 0);
+                            } catch (IOException | InterruptedException e) {
+                                killedAtMs.completeExceptionally(e);
+                            }
+                        }
+                    }
+                });
+    }
+
+    @Override
+    public String toString() {
+        return (ofSource ? "source" : "target") + "'s leader killed at "
+                + step.name().replace("FAILOVER_STEP_", "");
+    }
+}

@@ -1,0 +1,122 @@
+package io.meshkit.jepsen.region;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.workload.Documents;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.ListAuditResponse;
+import io.meshkit.v1.ListConfigRequest;
+import io.meshkit.v1.ListConfigResponse;
+import io.meshkit.v1.ListLostChangesRequest;
+import io.meshkit.v1.ListLostChangesResponse;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationPosition;
+import java.io.IOException;
+
+/** Writes into the history what the operator does and what the regions hold; docs/jepsen.md has the form. */
+final class Notes {
+    private static final int PAGE_SIZE = 500;
+
+    private final HistoryWriter history;
+
+    Notes(HistoryWriter history) {
+        this.history = history;
+    }
+
+    private void note(String f, Site site, JsonElement value) {
+        history.append("regions", EventType.INFO, f, site.name(), value);
+    }
+
+    /** The command is about to be sent. */
+    void promote(Site site, String occasion) {
+        note("promote", site, new JsonPrimitive(occasion));
+    }
+
+    void promoted(Site site, Replication record) {
+        JsonObject value = new JsonObject();
+        value.addProperty("epoch", record.getEpochsList().getLast().getEpoch());
+        value.addProperty("forced", record.getFailover().getForced());
+        note("promoted", site, value);
+    }
+
+    /** @return how many changes of records the invalidated region says were lost */
+    long losses(Site site) throws IOException, InterruptedException {
+        JsonArray entries = new JsonArray();
+        ListLostChangesRequest.Builder request = ListLostChangesRequest.newBuilder();
+        ListLostChangesResponse page;
+        do {
+            page = Patiently.get(
+                    "the lost changes", () -> site.admin().replication().lostChanges(request.build()));
+            for (AuditEntry entry : page.getEntriesList()) {
+                entries.add(json(entry));
+                request.setAfterSequence(entry.getOrigin().getAfter().getSequence());
+            }
+        } while (page.getEntriesCount() > 0);
+        JsonObject value = new JsonObject();
+        value.addProperty("records", page.getLostRecords());
+        value.add("entries", entries);
+        note("lost", site, value);
+        return page.getLostRecords();
+    }
+
+    /** @param last nothing is written any more, and the region has caught up */
+    void records(Site site, boolean last) throws IOException, InterruptedException {
+        ListConfigRequest request = ListConfigRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setSize(Writers.KEYS))
+                .build();
+        ListConfigResponse page = Patiently.get(
+                "the records of " + site.name(),
+                () -> site.admin().call(ConfigServiceGrpc.getListConfigMethod(), request));
+        JsonObject state = new JsonObject();
+        for (ConfigDocument document : page.getConfigsList()) {
+            state.add(document.getName().substring(Documents.PREFIX.length()), Documents.value(document));
+        }
+        JsonObject value = new JsonObject();
+        value.addProperty("rev", page.getReadInfo().getRevision());
+        value.add("state", state);
+        note(last ? "last-records" : "records", site, value);
+    }
+
+    /** The region's audit log, as far as it is about replicated records. */
+    void log(Site site) {
+        ListAuditRequest request = ListAuditRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setSize(PAGE_SIZE))
+                .build();
+        for (ListAuditResponse page : site.admin().pages(AuditServiceGrpc.getListAuditMethod(), request)) {
+            JsonArray entries = new JsonArray();
+            page.getEntriesList().stream()
+                    .filter(entry -> entry.hasOrigin() || entry.getVerb().equals("RejoinRegion"))
+                    .forEach(entry -> entries.add(json(entry)));
+            note("log", site, entries);
+        }
+    }
+
+    private static JsonObject json(AuditEntry entry) {
+        JsonObject json = new JsonObject();
+        json.addProperty("rev", entry.getRevision());
+        if (entry.hasOrigin()) {
+            json.addProperty("origin", entry.getOrigin().getRegion());
+            json.add("before", json(entry.getOrigin().getBefore()));
+            json.add("after", json(entry.getOrigin().getAfter()));
+            json.addProperty("request", entry.getRequestId());
+            json.add("changes", Documents.RECORDS.changes(entry));
+        }
+        return json;
+    }
+
+    private static JsonArray json(ReplicationPosition position) {
+        JsonArray json = new JsonArray();
+        json.add(position.getEpoch());
+        json.add(position.getSequence());
+        return json;
+    }
+}

@@ -1,0 +1,158 @@
+package io.meshkit.jepsen.region;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PreflightCheck;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RejoinRegionRequest;
+import io.meshkit.v1.Replication;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** Fails over and back by the public verbs, and knows which region should be the primary. Thread: one. */
+public final class Operator {
+    private final Notes notes;
+    private Site primary;
+    private Site follower;
+
+    public Operator(Sites sites, HistoryWriter history) throws IOException, InterruptedException {
+        this.notes = new Notes(history);
+        this.primary = sites.all().getFirst();
+        this.follower = sites.all().getLast();
+        awaitFollower();
+        notes.promoted(primary, primary.state().getReplication());
+    }
+
+    Site primary() {
+        return primary;
+    }
+
+    Site follower() {
+        return follower;
+    }
+
+    private PromoteRegionRequest.Builder promotion() {
+        return PromoteRegionRequest.newBuilder()
+                .setRegion(follower.name())
+                .setOptions(MutationOptions.newBuilder()
+                        .setRequestId(RequestIds.next())
+                        .setReason("jepsen")
+                        .setChangeTicket("JEPSEN-1"));
+    }
+
+    /** Waits until a planned failover would pass its checks. */
+    void awaitFit() throws IOException, InterruptedException {
+        PromoteRegionRequest.Builder dry = promotion();
+        dry.getOptionsBuilder().setDryRun(true);
+        Patiently.until(
+                "the checks of a promotion",
+                () -> primary.admin().replication().promote(dry.build()).getChecksList(),
+                checks -> checks.stream().allMatch(PreflightCheck::getPassed));
+    }
+
+    /** Sends it until its outcome is certain. @return empty if a check has refused it */
+    private Optional<Replication> send(Site site, PromoteRegionRequest request, String occasion)
+            throws IOException, InterruptedException {
+        notes.promote(follower, occasion);
+        return Patiently.get("the outcome of a promotion", () -> {
+            try {
+                return Optional.of(site.admin().replication().promote(request).getReplication());
+            } catch (RegistryException e) {
+                if (e.code() == ErrorCode.PRECONDITION_FAILED && !e.detail().hasPrimary()) {
+                    return Optional.empty();
+                }
+                throw e;
+            }
+        });
+    }
+
+    /** Begins a planned failover. @return false if a check has refused it */
+    boolean begin(String occasion, Duration pauseMax) throws IOException, InterruptedException {
+        return send(
+                        primary,
+                        promotion()
+                                .setPauseMax(Durations.fromMillis(pauseMax.toMillis()))
+                                .build(),
+                        occasion)
+                .isPresent();
+    }
+
+    /** Waits until the failover that has begun is done or aborted. */
+    Failover awaitEnd() throws IOException, InterruptedException {
+        Replication record = Patiently.until(
+                        "the end of the failover",
+                        primary::state,
+                        state -> state.getReplication().getFailover().hasEndedAt())
+                .getReplication();
+        if (record.getFailover().getStep() == FailoverStep.FAILOVER_STEP_DONE) {
+            swap(record);
+        }
+        return record.getFailover();
+    }
+
+    /** Promotes the follower by force. @return false if a check has refused it */
+    boolean force(String occasion) throws IOException, InterruptedException {
+        Optional<Replication> record = send(follower, promotion().setForce(true).build(), occasion);
+        record.ifPresent(this::swap);
+        return record.isPresent();
+    }
+
+    private void swap(Replication record) {
+        Site former = primary;
+        primary = follower;
+        follower = former;
+        notes.promoted(primary, record);
+    }
+
+    /** After a forced failover: notes what the former primary lists as lost, and lets it follow. @return how much that is */
+    long rejoin() throws IOException, InterruptedException {
+        Patiently.until(
+                follower.name() + " to be invalidated",
+                follower::state,
+                state -> state.getRole() == RegionRole.REGION_ROLE_INVALIDATED);
+        long lost = notes.losses(follower);
+        RejoinRegionRequest request = RejoinRegionRequest.newBuilder()
+                .setOptions(promotion().getOptions())
+                .setLostRecords(lost)
+                .build();
+        Patiently.get(
+                follower.name() + " to rejoin",
+                () -> follower.admin().replication().rejoin(request));
+        return lost;
+    }
+
+    /** Waits until the follower has what the primary has now. */
+    void awaitFollower() throws IOException, InterruptedException {
+        long sequence = Patiently.get("the primary's position", primary::state)
+                .getPosition()
+                .getSequence();
+        Patiently.until(
+                follower.name() + " to reach sequence " + sequence,
+                follower::state,
+                state -> state.getRole() == RegionRole.REGION_ROLE_FOLLOWER
+                        && state.getPosition().getSequence() >= sequence);
+    }
+
+    /** Notes the follower's records, to be compared with the primary's history. */
+    public void sample() throws IOException, InterruptedException {
+        notes.records(follower, false);
+    }
+
+    /** After the load: notes what both regions hold. */
+    public void finish() throws IOException, InterruptedException {
+        awaitFollower();
+        for (Site site : List.of(primary, follower)) {
+            notes.records(site, true);
+            notes.log(site);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package io.meshkit.jepsen.region;
+
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.net.Network;
+import io.meshkit.jepsen.report.Fault;
+import io.meshkit.v1.FailoverStep;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The faults of the workload mirror. Each is a whole story: it ends with a primary and a follower that has caught up. */
+public final class RegionFaults {
+    public static final List<String> NAMES =
+            List.of("failover", "failover:kill", "region:kill", "region:pause", "link:one-way", "link:cut");
+
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(5);
+    private static final int TRIES = 5;
+
+    private final Operator operator;
+    private final Network network;
+    private final Writers writers;
+    private final long faultMs;
+
+    /** Tells the story. @return how often it has shown its effect */
+    @FunctionalInterface
+    interface Story {
+        long tell() throws IOException, InterruptedException;
+    }
+
+    /** One case of a fault. */
+    public final class Case {
+        private final String name;
+        private final String target;
+        private final String counter;
+        private final Story story;
+
+        private Case(String name, String target, String counter, Story story) {
+            this.name = name;
+            this.target = target;
+            this.counter = counter;
+            this.story = story;
+        }
+
+        public Fault perform() throws IOException, InterruptedException {
+            long fromNanos = System.nanoTime();
+            long shown = story.tell();
+            recover();
+            return new Fault(name, target, fromNanos, System.nanoTime(), new TreeMap<>(Map.of(counter, shown)));
+        }
+    }
+
+    /** @param faultMs how long a fault lasts: half before the operator acts, half after */
+    public RegionFaults(Operator operator, Network network, Writers writers, long faultMs) {
+        this.operator = operator;
+        this.network = network;
+        this.writers = writers;
+        this.faultMs = faultMs;
+    }
+
+    /** @param name one of {@link #NAMES} */
+    public List<Case> cases(String name) {
+        String dropped = "packets dropped";
+        return switch (name) {
+            case "failover" -> List.of(new Case(name, "planned", "failovers done", this::planned));
+            case "failover:kill" ->
+                LeaderKill.all().stream()
+                        .map(kill -> new Case(name, kill.toString(), "killed within the step", () -> hit(kill)))
+                        .toList();
+            case "region:kill" -> List.of(new Case(name, "the primary", "processes killed", () -> gone(name, true)));
+            case "region:pause" -> List.of(new Case(name, "the primary", "processes stopped", () -> gone(name, false)));
+            case "link:one-way" ->
+                List.of(
+                        new Case(name, "the primary cannot call", dropped, () -> oneWay(name, true)),
+                        new Case(name, "the follower cannot call", dropped, () -> oneWay(name, false)));
+            case "link:cut" ->
+                List.of(new Case(name, "no packet of the primary arrives", "changes listed as lost", () -> cut(name)));
+            default -> throw new IllegalArgumentException("no fault " + name);
+        };
+    }
+
+    private long planned() throws IOException, InterruptedException {
+        operator.awaitFit();
+        return operator.begin("failover", PAUSE_MAX) && operator.awaitEnd().getStep() == FailoverStep.FAILOVER_STEP_DONE
+                ? 1
+                : 0;
+    }
+
+    private long hit(LeaderKill kill) throws IOException, InterruptedException {
+        for (int i = 0; i < TRIES; i++) {
+            if (kill.perform(operator, network)) {
+                writers.awaitMore(1);
+                return 1;
+            }
+            recover();
+        }
+        return 0;
+    }
+
+    /** To clients and the other region, stopped processes are a black hole. */
+    private long gone(String name, boolean kill) throws IOException, InterruptedException {
+        Site site = operator.primary();
+        long hit = 0;
+        for (Node node : site.cluster().nodes()) {
+            hit += (kill ? node.kill() : node.pause()) ? 1 : 0;
+        }
+        Thread.sleep(faultMs / 2);
+        if (!operator.force(name)) {
+            return 0;
+        }
+        writers.awaitMore(1);
+        Thread.sleep(faultMs / 2);
+        site.start();
+        operator.rejoin();
+        return hit;
+    }
+
+    /** The operator tries a planned failover, and force if that fails. The regions may refuse both. */
+    private long oneWay(String name, boolean ofPrimary) throws IOException, InterruptedException {
+        long before = network.blocked();
+        Site primary = operator.primary();
+        Site follower = operator.follower();
+        network.blockCalls(ofPrimary ? primary.linksTo(follower) : follower.linksTo(primary));
+        Thread.sleep(faultMs / 2);
+        operator.sample();
+        boolean running = operator.begin(name, PAUSE_MAX);
+        if (running && !ofPrimary) {
+            // The follower cannot catch up, so the primary ends it alone.
+            operator.awaitEnd();
+            running = false;
+        }
+        boolean forced = !running && operator.force(name);
+        Thread.sleep(faultMs / 2);
+        network.heal();
+        if (running) {
+            operator.awaitEnd();
+        } else if (forced) {
+            operator.rejoin();
+        }
+        return network.blocked() - before;
+    }
+
+    /** Both regions take writes until the link is back. */
+    private long cut(String name) throws IOException, InterruptedException {
+        network.block(operator.primary().linksTo(operator.follower()));
+        Thread.sleep(faultMs / 2);
+        boolean forced = operator.force(name);
+        Thread.sleep(faultMs / 2);
+        network.heal();
+        return forced ? operator.rejoin() : 0;
+    }
+
+    private void recover() throws IOException, InterruptedException {
+        for (Site site : List.of(operator.primary(), operator.follower())) {
+            site.start();
+            site.awaitReady();
+        }
+        operator.awaitFollower();
+        writers.awaitMore(1);
+    }
+}

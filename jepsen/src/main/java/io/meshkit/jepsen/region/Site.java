@@ -1,0 +1,67 @@
+package io.meshkit.jepsen.region;
+
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.jepsen.cluster.Cluster;
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.net.Link;
+import io.meshkit.v1.ExchangeRegionStateRequest;
+import io.meshkit.v1.NodeAddress;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * One region of a run.
+ *
+ * @param admin its own administrator, who never goes to the other region
+ */
+public record Site(String name, Cluster cluster, MeshKitClient admin) {
+    private static final Duration START_LIMIT = Duration.ofSeconds(240);
+
+    RegionState state() {
+        return admin.call(
+                        ReplicationServiceGrpc.getExchangeRegionStateMethod(),
+                        ExchangeRegionStateRequest.getDefaultInstance())
+                .getState();
+    }
+
+    void start() throws IOException {
+        for (Node node : cluster.nodes()) {
+            node.resume();
+            node.start();
+        }
+    }
+
+    void awaitReady() throws IOException, InterruptedException {
+        if (!cluster.isReady(cluster.awaitReady(START_LIMIT))) {
+            throw new IOException("region " + name + " does not get ready; "
+                    + cluster.nodes().getFirst().lastLines(20));
+        }
+    }
+
+    Region describe() {
+        RegionState own = admin.replication().status().getOwn();
+        Region.Builder region =
+                Region.newBuilder().setName(name).setQuorumId(own.getQuorumId()).setPrincipal(own.getPrincipal());
+        for (Endpoint node : admin.endpoints()) {
+            region.addNodes(NodeAddress.newBuilder()
+                    .setNode(node.node())
+                    .setHost(node.host())
+                    .setHttpsPort(node.httpsPort())
+                    .setGrpcPort(node.grpcPort()));
+        }
+        return region.build();
+    }
+
+    /** From each of its nodes to each of the other's. */
+    List<Link> linksTo(Site other) {
+        return cluster.ids().stream()
+                .flatMap(from ->
+                        other.cluster.ids().stream().map(to -> new Link(name + "/" + from, other.name + "/" + to)))
+                .toList();
+    }
+}

@@ -1,0 +1,128 @@
+package io.meshkit.jepsen.region;
+
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.MeshKitClientBuilder;
+import io.meshkit.client.ReplicationApi;
+import io.meshkit.jepsen.cluster.Cluster;
+import io.meshkit.jepsen.cluster.Distribution;
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.net.Network;
+import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.AddRegionRequest;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.FollowPrimaryRequest;
+import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.StartReplicationRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** The regions eu and us: their files, their trust in each other, and the start of the replication. */
+public final class Sites implements AutoCloseable {
+    private static final List<String> NAMES = List.of("eu", "us");
+    private static final String WRITER = "spiffe://jepsen/writer";
+
+    private final Path directory;
+    private final Path trust;
+    private final List<Site> all = new ArrayList<>();
+
+    /** Creates the files; starts nothing. The network must have the {@link #hosts}. */
+    public Sites(Path directory, Network network) throws IOException {
+        this.directory = Files.createDirectories(directory);
+        this.trust = directory.resolve("regions-ca.pem");
+        StringBuilder authorities = new StringBuilder();
+        for (String name : NAMES) {
+            Cluster cluster = Cluster.create(directory.resolve(name), network, name + "/", Distribution.own());
+            all.add(new Site(
+                    name,
+                    cluster,
+                    cluster.context().toBuilder().followPrimary(false).build()));
+            cluster.issue(directory, name, "spiffe://jepsen/region/" + name);
+            authorities.append(
+                    Files.readString(Objects.requireNonNull(cluster.context().ca())));
+        }
+        Files.writeString(trust, authorities);
+        all.getFirst().cluster().issue(directory, "writer", WRITER);
+        for (Site site : all) {
+            for (Node node : site.cluster().nodes()) {
+                Files.writeString(
+                        node.directory().resolve("tls/client-ca.pem"), authorities, StandardOpenOption.APPEND);
+                node.addSettings(List.of(
+                        "replication.certificate=" + directory.resolve(site.name() + ".pem"),
+                        "replication.key=" + directory.resolve(site.name() + ".key"),
+                        "replication.ca=" + trust));
+            }
+        }
+    }
+
+    /** The names in the network, for so many nodes in each region. */
+    public static List<String> hosts(int nodes) {
+        return NAMES.stream()
+                .flatMap(region -> Cluster.names(nodes).stream().map(node -> region + "/" + node))
+                .toList();
+    }
+
+    /** The first is the primary at first. */
+    public List<Site> all() {
+        return List.copyOf(all);
+    }
+
+    /** Starts all nodes, and lets the second region follow the first. */
+    public void start() throws IOException, InterruptedException {
+        for (Site site : all) {
+            site.start();
+        }
+        for (Site site : all) {
+            site.awaitReady();
+        }
+        Site first = all.getFirst();
+        Site second = all.getLast();
+        ReplicationApi primary = first.admin().replication();
+        Patiently.get(
+                "the start of the replication",
+                () -> primary.start(StartReplicationRequest.newBuilder()
+                        .setRegion(first.describe())
+                        .build()));
+        first.admin()
+                .call(
+                        AccessServiceGrpc.getGrantAccessMethod(),
+                        GrantAccessRequest.newBuilder()
+                                .setBinding(Binding.newBuilder()
+                                        .setId("writer")
+                                        .setPrincipal(WRITER)
+                                        .setRole("mesh.admin"))
+                                .build());
+        Replication record = primary.addRegion(AddRegionRequest.newBuilder()
+                        .setRegion(second.describe())
+                        .build())
+                .getReplication();
+        Patiently.get(
+                "the second region to follow",
+                () -> second.admin()
+                        .replication()
+                        .follow(FollowPrimaryRequest.newBuilder()
+                                .setReplication(record)
+                                .build()));
+    }
+
+    /** A client that is given the nodes of that region only, and a credential that holds in both. */
+    MeshKitClientBuilder writer(Site site) {
+        return MeshKitClient.builder()
+                .endpoints(site.admin().endpoints())
+                .ca(trust)
+                .clientCertificate(directory.resolve("writer.pem"), directory.resolve("writer.key"));
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (Site site : all) {
+            site.admin().close();
+            site.cluster().close();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.meshkit.jepsen.region;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.TransportMode;
+import io.meshkit.jepsen.client.Outcome;
+import io.meshkit.jepsen.generator.Pacer;
+import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.workload.Documents;
+import io.meshkit.v1.ConfigMutationResponse;
+import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.DeleteConfigRequest;
+import io.meshkit.v1.MutationOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Writes and deletes documents. The load goes through one client as users make it, which was given the first region only.
+ * Beside it each region is offered writes directly, whatever its role: one that should refuse them gets the chance not to.
+ */
+public final class Writers implements AutoCloseable {
+    /** They fit into one page, which shows one revision. */
+    static final int KEYS = 400;
+
+    private static final int DELETE_ONE_IN = 10;
+    private static final double DIRECT_RATE = 10;
+    private static final CallSettings ONCE = new CallSettings(Duration.ofSeconds(2), null, false);
+
+    private final HistoryWriter history;
+    private final Random random;
+    private final List<MeshKitClient> clients = new ArrayList<>();
+    private final List<Thread> threads = new ArrayList<>();
+    private final AtomicLong numbers = new AtomicLong();
+    private final AtomicLong processes = new AtomicLong();
+    private final AtomicLong acknowledged = new AtomicLong();
+    private volatile boolean stopped;
+
+    /** Begins. @param rate writes per second through the one client */
+    public Writers(
+            Sites sites, HistoryWriter history, double rate, int concurrency, TransportMode transport, Random random) {
+        this.history = history;
+        this.random = random;
+        start(
+                "sdk",
+                sites.writer(sites.all().getFirst()).transport(transport).build(),
+                rate,
+                concurrency,
+                acknowledged);
+        for (Site site : sites.all()) {
+            start(
+                    site.name(),
+                    sites.writer(site).followPrimary(false).settings(ONCE).build(),
+                    DIRECT_RATE,
+                    2,
+                    new AtomicLong());
+        }
+    }
+
+    private void start(String via, MeshKitClient client, double rate, int concurrency, AtomicLong done) {
+        clients.add(client);
+        Pacer pacer = new Pacer(rate, Long.MAX_VALUE, System::nanoTime);
+        pacer.forgetAfter(Duration.ofSeconds(1));
+        for (int i = 0; i < concurrency; i++) {
+            threads.add(Thread.ofPlatform().name("writer-" + via + "-" + i).start(() -> {
+                long process = processes.getAndIncrement();
+                while (pacer.await() && !stopped) {
+                    EventType outcome = write(via, client, Long.toString(process));
+                    if (outcome == EventType.OK) {
+                        done.incrementAndGet();
+                    } else if (outcome == EventType.INFO) {
+                        process = processes.getAndIncrement();
+                    }
+                }
+            }));
+        }
+    }
+
+    private EventType write(String via, MeshKitClient client, String process) {
+        long number = numbers.incrementAndGet();
+        String key = "m" + random.nextInt(KEYS);
+        boolean deletes = random.nextInt(DELETE_ONE_IN) == 0;
+        String f = deletes ? "delete" : "write";
+        JsonElement value = deletes ? JsonNull.INSTANCE : new JsonPrimitive(number);
+        MutationOptions options = MutationOptions.newBuilder()
+                .setRequestId("mirror-" + number)
+                .setReason("jepsen")
+                .build();
+        JsonObject asked = new JsonObject();
+        asked.addProperty("idem", options.getRequestId());
+        asked.addProperty("via", via);
+        history.append(process, EventType.INVOKE, f, key, value, asked);
+        JsonObject answered = new JsonObject();
+        EventType outcome = EventType.OK;
+        try {
+            ConfigMutationResponse response = deletes
+                    ? client.call(
+                            ConfigServiceGrpc.getDeleteConfigMethod(),
+                            DeleteConfigRequest.newBuilder()
+                                    .setOptions(options)
+                                    .setName(Documents.PREFIX + key)
+                                    .build())
+                    : client.call(ConfigServiceGrpc.getPatchConfigMethod(), Documents.patch(key, value, options));
+            if (deletes) {
+                answered.addProperty("changed", response.getResult().getChanged());
+            }
+        } catch (RuntimeException e) {
+            answered.addProperty("error", Outcome.name(e));
+            outcome = Outcome.of(e, false);
+        }
+        history.append(process, outcome, f, key, value, answered);
+        return outcome;
+    }
+
+    /** Through the one client, so far. */
+    public long acknowledged() {
+        return acknowledged.get();
+    }
+
+    /** Waits until the one client has had so many more writes acknowledged. */
+    public void awaitMore(long writes) throws IOException, InterruptedException {
+        long before = acknowledged();
+        Patiently.until(writes + " acknowledged writes", () -> acknowledged() - before, more -> more >= writes);
+    }
+
+    /** Waits for the writes that are under way. */
+    @Override
+    public void close() throws InterruptedException {
+        stopped = true;
+        for (Thread thread : threads) {
+            thread.join();
+        }
+        clients.forEach(MeshKitClient::close);
+    }
+}

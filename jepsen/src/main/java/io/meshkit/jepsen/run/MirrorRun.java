@@ -1,0 +1,141 @@
+package io.meshkit.jepsen.run;
+
+import com.google.gson.JsonPrimitive;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.TransportMode;
+import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.cluster.Distribution;
+import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.History;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.net.Network;
+import io.meshkit.jepsen.region.Operator;
+import io.meshkit.jepsen.region.RegionFaults;
+import io.meshkit.jepsen.region.Site;
+import io.meshkit.jepsen.region.Sites;
+import io.meshkit.jepsen.region.Writers;
+import io.meshkit.jepsen.report.Fault;
+import io.meshkit.jepsen.report.Report;
+import io.meshkit.jepsen.report.RunResult;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Random;
+
+/** A run of the workload mirror, inside the sandbox: two quorums, and rounds of their faults until the time is over. */
+final class MirrorRun {
+    static final String WORKLOAD = "mirror";
+
+    /** Seconds' worth of writes before the clock starts: a cold JVM is several times slower. */
+    private static final int WARM_UP_SECONDS = 12;
+
+    private final RunOptions options;
+    private final PrintStream out;
+    private final List<Judgement> judgements = new ArrayList<>();
+    private final List<Fault> faults = new ArrayList<>();
+
+    MirrorRun(RunOptions options, PrintStream out) {
+        this.options = options;
+        this.out = out;
+    }
+
+    /** @throws IllegalArgumentException if the options name what does not go with two regions */
+    static void check(RunOptions options) {
+        if (options.workloads().size() > 1
+                || options.writes() > 0
+                || !options.first().equals(Distribution.own())) {
+            throw new IllegalArgumentException(
+                    "--workload mirror runs alone: leave out other workloads, --applications and --former");
+        }
+        for (String name : options.nemeses()) {
+            if (!RegionFaults.NAMES.contains(name)) {
+                throw new IllegalArgumentException("--nemesis: mirror has no fault '" + name + "'; there are "
+                        + String.join(", ", RegionFaults.NAMES));
+            }
+        }
+    }
+
+    /** @throws IOException if the run failed; everything it started is stopped */
+    RunResult run(Skips skips) throws IOException, InterruptedException {
+        Path recorded = Files.createDirectories(options.out()).resolve(Report.HISTORY);
+        try (Network network = Network.create(Sites.hosts(options.nodes()));
+                Sites sites = new Sites(options.out().resolve(Remains.QUORUM), network)) {
+            try (HistoryWriter recorder = HistoryWriter.open(recorded)) {
+                out.println("starting two regions of " + options.nodes() + " nodes");
+                sites.start();
+                Operator operator = new Operator(sites, recorder);
+                List<TransportMode> modes = options.transports().modes();
+                TransportMode transport = modes.size() > 1 ? TransportMode.AUTO : modes.getFirst();
+                try (Writers writers = new Writers(
+                        sites, recorder, options.rate(), options.threads(), transport, new Random(options.seed()))) {
+                    hurt(operator, network, writers, recorder);
+                }
+                for (Site site : sites.all()) {
+                    Recovery.judge(site.cluster(), network)
+                            .forEach(judgement -> judgements.add(judgement.of(site.name())));
+                }
+                operator.finish();
+            } catch (RegistryException e) {
+                throw new IOException(e.getMessage(), e);
+            } finally {
+                for (Site site : sites.all()) {
+                    Remains.keepLogs(site.cluster(), options.out(), site.name());
+                }
+            }
+        }
+        out.println("judging");
+        History history = History.read(recorded);
+        judgements.addAll(Checkers.judge(WORKLOAD, history));
+        return new RunResult(skips.describe(options, new LinkedHashMap<>()), history, judgements, faults, List.of());
+    }
+
+    private void hurt(Operator operator, Network network, Writers writers, HistoryWriter history)
+            throws IOException, InterruptedException {
+        writers.awaitMore((long) (options.rate() * WARM_UP_SECONDS));
+        long began = System.nanoTime();
+        long before = writers.acknowledged();
+        Thread.sleep(options.quietMs());
+        judgements.add(RunChecks.rate(writers.acknowledged() - before, secondsSince(began), options.rate()));
+        RegionFaults stories = new RegionFaults(operator, network, writers, options.faultMs());
+        List<String> round = new ArrayList<>(options.nemeses());
+        Random random = new Random(options.seed());
+        do {
+            Collections.shuffle(round, random);
+            for (String name : round) {
+                for (RegionFaults.Case each : stories.cases(name)) {
+                    history.append("nemesis", EventType.INFO, "start-" + name, null, null);
+                    Fault fault = each.perform();
+                    history.append("nemesis", EventType.INFO, "stop-" + name, null, new JsonPrimitive(fault.target()));
+                    out.printf(
+                            Locale.ROOT,
+                            "%6.1f s  %s, %s: %s%n",
+                            secondsSince(began),
+                            name,
+                            fault.target(),
+                            Faults.shown(fault));
+                    faults.add(fault);
+                    rest(operator);
+                }
+            }
+            if (round.isEmpty()) {
+                rest(operator);
+            }
+        } while (secondsSince(began) < options.timeLimitSeconds());
+    }
+
+    private void rest(Operator operator) throws IOException, InterruptedException {
+        Thread.sleep(options.quietMs());
+        operator.sample();
+    }
+
+    private static double secondsSince(long nanos) {
+        return (System.nanoTime() - nanos) / 1e9;
+    }
+}
