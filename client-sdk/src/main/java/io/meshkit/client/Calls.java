@@ -38,6 +38,7 @@ final class Calls implements CallContext {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final long RELEARN_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long LEARN_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(4);
     private static final CallSettings LEARNING =
             CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(2)).withRetries(false);
 
@@ -54,6 +55,15 @@ final class Calls implements CallContext {
     private Regions regions = new Regions(new NodeRouter(List.of()), null, permits::drain);
     private volatile boolean used;
     private volatile boolean closed;
+    private volatile @Nullable Bearer lastBearer;
+
+    private record Bearer(String value, long fetchedNanos) {
+        Metadata headers() {
+            Metadata headers = new Metadata();
+            headers.put(AUTHORIZATION, value);
+            return headers;
+        }
+    }
 
     Calls(
             RetryPolicy retryPolicy,
@@ -177,11 +187,18 @@ final class Calls implements CallContext {
 
     @Override
     public Metadata headers() {
-        Metadata headers = new Metadata();
-        if (token != null) {
-            headers.put(AUTHORIZATION, "Bearer " + token.get());
+        if (token == null) {
+            return new Metadata();
         }
-        return headers;
+        Bearer bearer = new Bearer("Bearer " + token.get(), nanoTime());
+        lastBearer = bearer;
+        return bearer.headers();
+    }
+
+    @Override
+    public Metadata recentHeaders() {
+        Bearer last = lastBearer;
+        return last != null && nanoTime() - last.fetchedNanos() < RECENT_NANOS ? last.headers() : headers();
     }
 
     @Override

@@ -11,7 +11,6 @@ import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 
 /**
@@ -20,7 +19,6 @@ import java.util.List;
  * @param admin its own administrator, who never goes to the other region
  */
 public record Site(String name, Cluster cluster, MeshKitClient admin) {
-    private static final Duration START_LIMIT = Duration.ofSeconds(240);
 
     RegionState state() {
         return admin.call(
@@ -37,9 +35,14 @@ public record Site(String name, Cluster cluster, MeshKitClient admin) {
     }
 
     void awaitReady() throws IOException, InterruptedException {
-        if (!cluster.isReady(cluster.awaitReady(START_LIMIT))) {
-            throw new IOException("region " + name + " does not get ready; "
-                    + cluster.nodes().getFirst().lastLines(20));
+        Patiently.until(
+                name + " to get ready",
+                cluster::ask,
+                answers -> cluster.isReady(answers) || !cluster.unwantedEnds().isEmpty());
+        for (Node node : cluster.nodes()) {
+            if (!node.isRunning()) {
+                throw new IOException(node.id() + " of " + name + " has ended: " + node.lastLines(20));
+            }
         }
     }
 

@@ -24,6 +24,11 @@ public interface CallContext {
     /** Fresh headers for one attempt. */
     Metadata headers();
 
+    /** For a question beside the calls: the credential of a call just before will do. */
+    default Metadata recentHeaders() {
+        return headers();
+    }
+
     /** Runs the task after the pause, on a thread where it must not block; false if the client is closed. */
     boolean later(Runnable task, long delayNanos);
 

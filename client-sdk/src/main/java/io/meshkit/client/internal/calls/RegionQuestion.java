@@ -23,7 +23,7 @@ final class RegionQuestion {
             Consumer<Failures.Failure> missed) {
         Metadata headers;
         try {
-            headers = context.headers();
+            headers = context.recentHeaders();
         } catch (RuntimeException e) {
             // There is no credential now; the client's calls say so.
             return;

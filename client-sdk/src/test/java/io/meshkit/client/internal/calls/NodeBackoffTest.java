@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-class RedialTest {
+class NodeBackoffTest {
     private static final long MS = 1_000_000;
     private static final Failure REFUSED = new Failure(
             RegistryException.detail(ErrorCode.NO_QUORUM, "refused", "").build(), false, false);
