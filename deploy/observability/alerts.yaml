@@ -213,7 +213,7 @@ groups:
           runbook_url: docs/alerts.md#meshkitquicblocked
 
   # Each region is a job. What all regions know alike is told by the primary alone. The minimum ignores a node that is cut off.
-  - name: meshkit-replication
+  - name: meshkit-regions
     rules:
       - alert: MeshkitRegionSilent
         expr: min by (job, region) (mesh_replication_silent_seconds) > 15
