@@ -59,7 +59,6 @@
               <includeScope>runtime</includeScope>
               <!-- What a registry in memory does not need: Raft, a store on the disk, and what is only this module's. -->
               <excludeGroupIds>org.apache.ratis,org.rocksdb,org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian</excludeGroupIds>
-              <excludeArtifactIds>meshkit-client-sdk</excludeArtifactIds>
               <outputDirectory>${server}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>

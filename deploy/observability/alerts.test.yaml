@@ -500,3 +500,14 @@ tests:
         exp_samples:
           - {labels: '{alertname="MeshkitRegionDrift"}', value: 1}
           - {labels: '{alertname="MeshkitWritesFenced"}', value: 1}
+
+  - name: a backfill does not end, and has no lag to tell of it
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit-eu", instance="a"}', values: '1+0x60'}
+      - {series: 'mesh_replication_role{job="meshkit-eu", instance="a", role="backfilling"}', values: '1+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 40m
+        exp_samples:
+          - {labels: '{alertname="MeshkitBackfillStuck"}', value: 1}

@@ -231,6 +231,13 @@ groups:
         annotations:
           summary: Region {{ $labels.region }} is {{ $value | humanizeDuration }} behind {{ $labels.job }}
           runbook_url: docs/alerts.md#meshkitreplicationlags
+      - alert: MeshkitBackfillStuck
+        expr: min by (job) (mesh_replication_role{role="backfilling"}) == 1
+        for: 30m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} still copies all records, and cannot take over"
+          runbook_url: docs/alerts.md#meshkitbackfillstuck
       - alert: MeshkitRegionInvalidated
         expr: max by (job) (mesh_replication_lost_records) and on (job) mesh_replication_role{role="invalidated"} == 1
         for: 1m

@@ -23,6 +23,7 @@ import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
+import io.meshkit.v1.LeaderSeen;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReadLevel;
@@ -115,6 +116,11 @@ class RegistryServerIT {
         quorum.kill(leader);
         long killedAt = mutators.acknowledged();
         mutators.awaitAcknowledged(killedAt + 100);
+        assertThat(quorum.statusOf(quorum.leader()).getLeadersList())
+                .map(LeaderSeen::getLeader)
+                .contains(leader)
+                .last()
+                .isNotEqualTo(leader);
         quorum.start(leader);
         mutators.awaitAcknowledged(killedAt + 200);
         mutators.stop();

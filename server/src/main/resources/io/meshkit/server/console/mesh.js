@@ -111,7 +111,7 @@ const filters = (live, {q = '', region = '', status = ''}, {counts, all}) => htm
     <input type="search" aria-label="Filter peers" placeholder="Name, role, zone, or label=value" .value=${q} @input=${e => replace({q: e.target.value})}>
     <select aria-label="Region" @change=${e => replace({region: e.target.value})}>
       <option value="">All regions</option>
-      ${regions(live).map(each => html`<option value=${each} ?selected=${each === region}>${each}</option>`)}
+      ${regions(live).filter(Boolean).map(each => html`<option value=${each} ?selected=${each === region}>${each}</option>`)}
     </select>
     <div class="states" role="group" aria-label="State">
       <a href=${linkWith({status: ''})} aria-current=${status ? 'false' : 'true'}>all <b>${count(all)}</b></a>

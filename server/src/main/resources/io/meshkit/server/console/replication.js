@@ -75,8 +75,8 @@ const table = (regions, own, decides) => html`
         <td>${connection(each, own)}</td>
         <td class="number wide">${each.state?.position?.epoch ?? '–'}</td>
         <td class="number wide">${each.state ? count(each.state.position?.sequence) : '–'}</td>
-        <td class="number">${each.state ? count(each.lagRecords) : '–'}</td>
-        <td class="number">${each.state ? brief(parseFloat(each.lag ?? 0)) : '–'}</td>
+        <td class="number">${each.state?.role === 'follower' ? count(each.lagRecords) : '–'}</td>
+        <td class="number">${each.state?.role === 'follower' ? brief(parseFloat(each.lag ?? 0)) : '–'}</td>
         <td class="actions">${decides && each.region !== own.region ? button(promotion(each.region)) : ''}</td>
       </tr>`)}</tbody>
   </table>`;

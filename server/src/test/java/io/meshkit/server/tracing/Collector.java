@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 final class Collector implements AutoCloseable {
     private final HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     private final List<Received> received = new CopyOnWriteArrayList<>();
+    private volatile int status = 200;
 
     /** @param node empty: not from a node */
     record Received(String node, Span span) {
@@ -43,7 +44,7 @@ final class Collector implements AutoCloseable {
                             .forEach(scope ->
                                     scope.getSpansList().forEach(span -> received.add(new Received(node, span))));
                 }
-                exchange.sendResponseHeaders(200, -1);
+                exchange.sendResponseHeaders(status, -1);
             }
         });
         server.start();
@@ -55,6 +56,10 @@ final class Collector implements AutoCloseable {
                 .map(KeyValue::getValue)
                 .findFirst()
                 .orElse(AnyValue.getDefaultInstance());
+    }
+
+    void answerWith(int next) {
+        status = next;
     }
 
     String address() {

@@ -3,6 +3,8 @@ package io.meshkit.server.tracing;
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
@@ -13,6 +15,10 @@ import io.meshkit.server.process.TestQuorum;
 import io.meshkit.server.tracing.Collector.Received;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.RegisterPeerRequest;
+import io.omnirelay.transport.client.session.SessionChannel;
+import io.omnirelay.transport.client.session.SessionOptions;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.propagation.ContextPropagators;
@@ -32,9 +38,10 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Traces through a quorum of real processes, as a collector receives them. */
 class TracingIT {
@@ -118,39 +125,76 @@ class TracingIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"GRPC, false", "GRPC, true", "HTTP3, false", "HTTP3, true", "HTTP2, false"})
-    void mutationAtAFollower_isTracedFromTheSdkToApply(TransportMode transport, boolean sessions) throws Exception {
+    @EnumSource(names = {"GRPC", "HTTP3", "HTTP2"})
+    void mutationAtAFollower_isTracedFromTheSdkToApply(TransportMode transport) throws Exception {
         QuorumFiles.Member member = quorum.member(follower);
-        // Several, since the calls of a session share one stream but not one trace.
-        List<Span> works = List.of(work(), work(), work());
+        Span work = work();
         try (MeshKitClient client = MeshKitClient.builder()
                 .endpoints(List.of(new Endpoint(follower, "127.0.0.1", member.https(), member.grpc())))
                 .ca(Files.writeString(
                         directory.resolve("clients-ca.pem"), quorum.files().clientCaPem()))
                 .bearerToken(() -> ADMIN_TOKEN)
                 .transport(transport)
-                .sessions(sessions)
                 .observer(new OpenTelemetryObserver(application))
                 .build()) {
-            for (Span work : works) {
-                try (var current = work.makeCurrent()) {
-                    client.peers()
-                            .register(
-                                    Peer.newBuilder().setId(trace(work)).build(), MutationOptions.getDefaultInstance());
-                }
-                work.end();
+            try (var current = work.makeCurrent()) {
+                client.peers()
+                        .register(Peer.newBuilder().setId(trace(work)).build(), MutationOptions.getDefaultInstance());
             }
+            work.end();
+        }
+
+        assertThat(collector.path(collector.await(trace(work), "apply")))
+                .containsExactly(
+                        "work",
+                        "RegisterPeer",
+                        follower + " RegisterPeer",
+                        follower + " Forward",
+                        leader + " Forward",
+                        leader + " apply");
+    }
+
+    @Test
+    void callsOfOneSession_eachHaveTheirOwnTrace() throws Exception {
+        SessionChannel session = new SessionChannel(
+                quorum.channel(leader),
+                SessionOptions.DEFAULT.withEager(true),
+                () -> header("authorization", "Bearer " + ADMIN_TOKEN));
+        List<Span> works = List.of(work(), work());
+        for (Span work : works) {
+            TestQuorum.as(ADMIN_TOKEN, PeerServiceGrpc.newBlockingStub(session))
+                    .withInterceptors(
+                            MetadataUtils.newAttachHeadersInterceptor(header("traceparent", traceparent(work))))
+                    .registerPeer(RegisterPeerRequest.newBuilder()
+                            .setPeer(Peer.newBuilder().setId(trace(work)))
+                            .build());
+            assertThat(session.isOpen()).isTrue();
         }
 
         for (Span work : works) {
             assertThat(collector.path(collector.await(trace(work), "apply")))
-                    .containsExactly(
-                            "work",
-                            "RegisterPeer",
-                            follower + " RegisterPeer",
-                            follower + " Forward",
-                            leader + " Forward",
-                            leader + " apply");
+                    .containsExactly("work", leader + " RegisterPeer", leader + " apply");
+        }
+    }
+
+    private static Metadata header(String name, String value) {
+        Metadata headers = new Metadata();
+        headers.put(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER), value);
+        return headers;
+    }
+
+    @Test
+    @Timeout(60)
+    void collectorThatRefuses_isLogged_andFailsNoCall() throws Exception {
+        collector.answerWith(403);
+        try {
+            assertThat(register(leader, ADMIN_TOKEN, "refused", traceparent(work())))
+                    .isEqualTo(200);
+            while (!quorum.process(leader).output().contains("Failed to export spans")) {
+                Thread.sleep(50);
+            }
+        } finally {
+            collector.answerWith(200);
         }
     }
 
