@@ -28,6 +28,8 @@ tests:
       - {series: 'meshkit_disk_low{job="meshkit", instance="a"}', values: '0+0x1440'}
       - {series: 'meshkit_records{job="meshkit", instance="a", kind="shard"}', values: '100000+10x1440'}
       - {series: 'meshkit_records_max{job="meshkit", instance="a", kind="shard"}', values: '1e6+0x1440'}
+      - {series: 'meshkit_records{job="meshkit", instance="a", kind="replication"}', values: '1+0x1440'}
+      - {series: 'meshkit_records_max{job="meshkit", instance="a", kind="replication"}', values: '1+0x1440'}
       - {series: 'meshkit_leases{job="meshkit", instance="a", state="alive"}', values: '900+0x1440'}
       - {series: 'meshkit_lease_expiries_total{job="meshkit", instance="a"}', values: '0+0x600 3+0x839'}
       - {series: 'meshkit_lease_expiry_guard_engaged{job="meshkit", instance="a"}', values: '0+0x1440'}

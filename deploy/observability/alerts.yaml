@@ -136,7 +136,8 @@ groups:
           summary: The disk of {{ $labels.instance }} will be nearly full within a day
           runbook_url: docs/alerts.md#meshkitdiskfillssoon
       - alert: MeshkitRecordsNearLimit
-        expr: max by (job, kind) (meshkit_records / meshkit_records_max) > 0.8
+        # A kind of which there is only ever one is not full.
+        expr: max by (job, kind) (meshkit_records / (meshkit_records_max > 1)) > 0.8
         for: 15m
         labels: {severity: warning}
         annotations:

@@ -172,7 +172,7 @@ def dashboard($title; $panels): {
         panel("Records"; "short"; "By kind."; {
             "{{kind}}": "max by (kind) (meshkit_records{JOB}) > 0"}),
         panel("Records: share of the limit"; "percentunit"; "At 100 % new ones answer LIMIT_EXCEEDED."; {
-            "{{kind}}": "topk(5, max by (kind) (meshkit_records{JOB} / meshkit_records_max{JOB}))"}),
+            "{{kind}}": "topk(5, max by (kind) (meshkit_records{JOB} / (meshkit_records_max{JOB} > 1)))"}),
         panel("Journal"; "bytes"; "The oldest entries go beyond the limit, and watches that were away for longer start over."; {
             "{{instance}}": "meshkit_journal_bytes{JOB}",
             "limit": "min(meshkit_journal_bytes_max{JOB})"}),

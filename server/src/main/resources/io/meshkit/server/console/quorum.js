@@ -107,7 +107,7 @@ function holdings() {
     <section><h2>What ${found.node} holds</h2>
       <p class="soft">${bytes(found.dataBytes)} of data, ${plural(found.watches, 'watch', 'watches')}, history of ${bytes(found.journal.bytes)} since revision ${count(found.journal.oldestRevision)}</p>
       <table class="list"><thead><tr><th>Records</th><th class="number">Now</th><th class="number">Limit</th><th><span class="hidden">Share</span></th></tr></thead>
-        <tbody>${found.records.filter(each => each.records > 0).map(used)}</tbody></table>
+        <tbody>${found.records.filter(each => each.records > 0 && each.recordsMax > 1).map(used)}</tbody></table>
     </section>` : '';
 }
 

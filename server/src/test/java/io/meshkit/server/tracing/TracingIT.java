@@ -190,7 +190,7 @@ class TracingIT {
         try {
             assertThat(register(leader, ADMIN_TOKEN, "refused", traceparent(work())))
                     .isEqualTo(200);
-            while (!quorum.process(leader).output().contains("Failed to export spans")) {
+            while (!quorum.process(leader).output().contains("HTTP status code 403")) {
                 Thread.sleep(50);
             }
         } finally {
