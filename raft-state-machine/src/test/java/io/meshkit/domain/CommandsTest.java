@@ -12,8 +12,10 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.options.Annotations;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.Access;
+import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.AdvanceRebalancePlanRequest;
 import io.meshkit.v1.Audit;
+import io.meshkit.v1.BackfillRequest;
 import io.meshkit.v1.BalanceShardsRequest;
 import io.meshkit.v1.Bootstrap;
 import io.meshkit.v1.CampaignRequest;
@@ -26,6 +28,7 @@ import io.meshkit.v1.FinishDrainRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
+import io.meshkit.v1.InvalidateRegionRequest;
 import io.meshkit.v1.Leaders;
 import io.meshkit.v1.Leases;
 import io.meshkit.v1.MoveShardsRequest;
@@ -40,6 +43,8 @@ import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.Rebalance;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
+import io.meshkit.v1.ReplicateRequest;
+import io.meshkit.v1.ReplicationProto;
 import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.SettleLeasesRequest;
@@ -71,7 +76,11 @@ class CommandsTest {
             AdvanceRebalancePlanRequest.getDescriptor(),
             BalanceShardsRequest.getDescriptor(),
             FinishDrainRequest.getDescriptor(),
-            NoteReloadRequest.getDescriptor());
+            NoteReloadRequest.getDescriptor(),
+            ReplicateRequest.getDescriptor(),
+            BackfillRequest.getDescriptor(),
+            AdvanceFailoverRequest.getDescriptor(),
+            InvalidateRegionRequest.getDescriptor());
 
     private static Stream<MethodDescriptor> verbs(VerbKind kind) {
         List<FileDescriptor> files = List.of(
@@ -91,7 +100,8 @@ class CommandsTest {
                 Quotas.getDescriptor(),
                 Ownership.getDescriptor(),
                 Rebalance.getDescriptor(),
-                Snapshots.getDescriptor());
+                Snapshots.getDescriptor(),
+                ReplicationProto.getDescriptor());
         return files.stream()
                 .flatMap(file -> file.getServices().stream())
                 .flatMap(service -> service.getMethods().stream())
@@ -153,6 +163,7 @@ class CommandsTest {
         Ownership.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         Rebalance.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         Snapshots.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
+        ReplicationProto.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         OWN.forEach(own -> commands.remove(own.getFullName()));
         assertThat(operations).isEqualTo(commands);
     }

@@ -31,6 +31,7 @@ import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.PutRoleRequest;
+import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.ReleaseShardsRequest;
@@ -42,6 +43,7 @@ import io.meshkit.v1.RevokeJoinTokenRequest;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.Role;
 import io.meshkit.v1.RollbackRebalancePlanRequest;
+import io.meshkit.v1.UnquarantinePeerRequest;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeSet;
@@ -91,6 +93,8 @@ class ForbiddenProperties {
                     .setIssuingPolicy(IssuingPolicy.newBuilder().setName("i"))
                     .build(),
             DeleteIssuingPolicyRequest.newBuilder().setName("i").build(),
+            QuarantinePeerRequest.newBuilder().setId("a").build(),
+            UnquarantinePeerRequest.newBuilder().setId("a").build(),
             ShardFleet.register("p"),
             RetireWorkerRequest.newBuilder()
                     .setNamespace(ShardFleet.NS)

@@ -8,6 +8,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.storage.WriteBatch;
@@ -26,6 +27,7 @@ import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.Region;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.RestoreBegin;
 import io.meshkit.v1.RestoreRequest;
@@ -192,12 +194,9 @@ class ReplicationTest {
         damage.delete(Tables.RECORDS, PEER.ref("a").key());
         mesh.regions.get("us").store.write(damage);
 
-        var damaged = hash("us", request);
-        IntStream.range(0, expected.getBucketsCount())
-                .filter(i -> !expected.getBuckets(i).equals(damaged.getBuckets(i)))
-                .forEach(request::addBuckets);
-        assertThat(hash("eu", request).getNamedMap()).containsOnlyKeys("peer a");
-        assertThat(hash("us", request).getNamedMap()).isEmpty();
+        assertThat(hash("us", request).getHash()).isNotEqualTo(expected.getHash());
+        assertThat(hash("eu", request.setNamed(true)).getNamedMap()).containsKey("peer a");
+        assertThat(hash("us", request).getNamedMap()).isNotEmpty().doesNotContainKey("peer a");
     }
 
     @Test

@@ -122,6 +122,18 @@ class RegionLinkIT {
         register(eu, "a");
         caughtUp();
         us.node.close();
+        // More than one page of a comparison.
+        for (int batch = 0; batch < 41; batch++) {
+            TransactRequest.Builder shards = TransactRequest.newBuilder();
+            for (int i = 0; i < 250; i++) {
+                shards.addOperationsBuilder()
+                        .getUpsertShardBuilder()
+                        .getShardBuilder()
+                        .setNamespace("n" + batch)
+                        .setShardId("s" + i);
+            }
+            eu.client.call(TransactionServiceGrpc.getTransactMethod(), shards.build());
+        }
         IntStream.range(0, 5).forEach(i -> eu.client.config().patch("c" + i, text("k", "v"), WHY));
         until(() -> RegionStates.followFrom(eu.store, us.row().getPosition()) == 0);
         us.start();
@@ -134,8 +146,10 @@ class RegionLinkIT {
                 Tables.RECORDS,
                 PEER.ref("a").key(),
                 us.client.peers().get("a").toBuilder().setZone("wrong").build().toByteArray());
+        damage.delete(Tables.RECORDS, SHARD.ref("n0", "s0").key());
         us.store.write(damage);
-        assertThat(compared().getDifferencesList()).containsExactly("config c1 is missing in us", "peer a differs");
+        assertThat(compared().getDifferencesList())
+                .containsExactly("peer a differs", "shard n0/s0 is missing in us", "config c1 is missing in us");
         us.client.replication().rejoin(RejoinRegionRequest.getDefaultInstance());
         caughtUp();
         assertThat(compared().getEqual()).isTrue();

@@ -36,7 +36,7 @@ public final class BackfillDiff {
     /** The next differences; none if there are no more. The view need not show the parts before. */
     public List<CopiedRecord> next(StoreView view) {
         List<CopiedRecord> part = new ArrayList<>();
-        try (ScopeCursor ours = new ScopeCursor(view, scope, from)) {
+        try (ScopeCursor ours = new ScopeCursor(view, scope, from, null)) {
             boolean more = ours.next();
             long bytes = 0;
             while ((more || !Arrays.equals(theirKey, END)) && part.size() < PART_RECORDS && bytes < PART_BYTES) {

@@ -63,8 +63,8 @@ record Preflight(CommandContext context, Topology topology, List<RegionStatus> o
         if (!primary.hasState()) {
             loss = "the lag is unknown: " + topology.primary() + " has not answered since this node started";
         } else if (!primary.getReachable()) {
-            loss += "; also lost is what " + topology.primary() + " took in the "
-                    + seconds(Times.ms(primary.getSilentFor())) + " since";
+            loss += "; " + topology.primary() + " last answered " + seconds(Times.ms(primary.getSilentFor()))
+                    + " ago, and all that it took since is lost";
         }
         return List.of(role(row.getName(), row.getRole()), away(primary), newest(row), passed("loss", loss));
     }

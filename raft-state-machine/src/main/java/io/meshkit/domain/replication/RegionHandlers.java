@@ -219,7 +219,7 @@ public final class RegionHandlers {
                     "the primary's bindings would replace those of all administrators here",
                     "first bind mesh.admin under an id that begins with " + ReplicatedScope.LOCAL_BINDING);
         }
-        try (ScopeCursor records = new ScopeCursor(context.view(), scope, Keys.EMPTY)) {
+        try (ScopeCursor records = new ScopeCursor(context.view(), scope, Keys.EMPTY, null)) {
             return replace || !records.next()
                     ? null
                     : Errors.precondition(

@@ -5,8 +5,10 @@ import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.query.Past;
 import io.meshkit.domain.query.QueryHandler;
+import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
@@ -16,16 +18,14 @@ import io.meshkit.v1.ListLostChangesRequest;
 import io.meshkit.v1.ListLostChangesResponse;
 import io.meshkit.v1.RegionRow;
 import java.security.MessageDigest;
-import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Reads what a forced failover has lost, and the hashes by which regions are compared. */
 public final class ReplicationQueries {
-    /** Buckets whose records one answer names. */
-    public static final int NAMED_BUCKETS_MAX = 32;
+    /** Rows of one hash: a million at once would outlast any deadline, and hold up other calls. */
+    private static final int HASHED_ROWS_MAX = 10_000;
 
-    private static final int BUCKETS = 1024;
     private static final int PAGE_BYTES = 1 << 20;
 
     private ReplicationQueries() {}
@@ -53,34 +53,56 @@ public final class ReplicationQueries {
     }
 
     private static QueryResult hash(StoreView view, HashReplicatedRecordsRequest request, Check check) {
-        check.atMost(NAMED_BUCKETS_MAX, request.getBucketsCount(), "buckets", "elements");
+        check.that(
+                request.getToKey().isEmpty()
+                        || Keys.compare(
+                                        request.getFromKey().toByteArray(),
+                                        request.getToKey().toByteArray())
+                                < 0,
+                "toKey",
+                "it is not after fromKey",
+                "pass the nextKey of answers");
         long next = check.isClean() ? RegionStates.followFrom(view, request.getPosition()) : 0;
         if (next > 0 && Past.at(view, next - 1) instanceof Past.Seen.View(StoreView past)) {
-            return new QueryResult.Answered(hash(past, request.getBucketsList()));
+            return new QueryResult.Answered(hash(past, request));
         }
         return new QueryResult.Refused(Errors.precondition(
                 "the records at sequence " + request.getPosition().getSequence() + " cannot be shown here",
                 "compare regions when they have caught up with each other"));
     }
 
-    private static HashReplicatedRecordsResponse hash(StoreView view, List<Integer> named) {
-        HashReplicatedRecordsResponse.Builder response = HashReplicatedRecordsResponse.newBuilder();
-        List<MessageDigest> buckets =
-                Stream.generate(Bytes::sha256).limit(BUCKETS).toList();
+    private static HashReplicatedRecordsResponse hash(StoreView view, HashReplicatedRecordsRequest request) {
+        byte[] from = request.getFromKey().toByteArray();
+        byte[] to = end(
+                view,
+                from,
+                request.getToKey().isEmpty() ? null : request.getToKey().toByteArray());
+        HashReplicatedRecordsResponse.Builder response = HashReplicatedRecordsResponse.newBuilder()
+                .setNextKey(to == null ? ByteString.EMPTY : ByteString.copyFrom(to));
+        MessageDigest all = Bytes.sha256();
         MessageDigest one = Bytes.sha256();
-        long records = 0;
-        try (ScopeCursor cursor = new ScopeCursor(view, RegionStates.row(view).getScope(), Keys.EMPTY)) {
+        try (ScopeCursor cursor = new ScopeCursor(view, RegionStates.row(view).getScope(), from, to)) {
             while (cursor.next()) {
-                int bucket = Math.floorMod(Arrays.hashCode(cursor.key()), BUCKETS);
                 byte[] hash = one.digest(cursor.row());
-                buckets.get(bucket).update(hash);
-                records++;
-                if (named.contains(bucket)) {
+                all.update(hash);
+                response.setRecords(response.getRecords() + 1);
+                if (request.getNamed()) {
                     response.putNamed(cursor.name(), ByteString.copyFrom(hash));
                 }
             }
         }
-        buckets.forEach(bucket -> response.addBuckets(ByteString.copyFrom(bucket.digest())));
-        return response.setRecords(records).build();
+        return response.setHash(ByteString.copyFrom(all.digest())).build();
+    }
+
+    /** Where one page of the range ends. Rows outside the scope count, too: they take as long to pass. */
+    private static byte @Nullable [] end(StoreView view, byte[] from, byte @Nullable [] to) {
+        try (Cursor cursor = view.scan(Tables.RECORDS, from, to)) {
+            for (int rows = 0; cursor.next(); rows++) {
+                if (rows == HASHED_ROWS_MAX) {
+                    return cursor.key();
+                }
+            }
+        }
+        return to;
     }
 }

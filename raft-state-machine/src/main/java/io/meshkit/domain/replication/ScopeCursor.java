@@ -13,6 +13,7 @@ import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
+import org.jspecify.annotations.Nullable;
 
 /** Goes through the records that a scope covers, in order of key. Thread: one. */
 final class ScopeCursor implements AutoCloseable {
@@ -21,10 +22,10 @@ final class ScopeCursor implements AutoCloseable {
     private RecordKind<?> kind = RecordKinds.ALL.getFirst();
     private byte[] key = Keys.EMPTY;
 
-    /** @param from inclusive */
-    ScopeCursor(StoreView view, ReplicationScope scope, byte[] from) {
+    /** Of the keys {@code [from, to)}; null: no end. */
+    ScopeCursor(StoreView view, ReplicationScope scope, byte[] from, byte @Nullable [] to) {
         this.scope = scope;
-        this.cursor = view.scan(Tables.RECORDS, from, null);
+        this.cursor = view.scan(Tables.RECORDS, from, to);
     }
 
     boolean next() {

@@ -5,67 +5,67 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.domain.Queries;
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.replication.ReplicationQueries;
 import io.meshkit.server.verbs.waiting.Deadline;
-import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.HashReplicatedRecordsRequest;
 import io.meshkit.v1.HashReplicatedRecordsResponse;
 import io.meshkit.v1.RegionComparison;
 import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.ReplicationPosition;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
-/** Compares this region's records with another's: first by buckets of hashes, then by name where those differ. */
-record Comparison(RegionState own, StoreView view, RegionLink other, Deadline deadline) {
+/** Compares a page of this region's records with another's: first by one hash, and by name if that differs. */
+record Comparison(RegionState own, StoreView view, RegionLink other, ByteString from, Deadline deadline) {
     private static final int DIFFERENCES_MAX = 100;
-
-    private record Both(HashReplicatedRecordsResponse ours, HashReplicatedRecordsResponse theirs) {}
 
     RegionComparison run() {
         RegionComparison.Builder result =
                 RegionComparison.newBuilder().setRegion(other.region().getName());
+        RegionStatus last = other.refreshed().join().status();
+        if (!last.getReachable()) {
+            return result.setProblem(last.getProblem()).build();
+        }
         try {
-            compare(result);
+            compare(result, last.getState().getPosition());
         } catch (RegistryException e) {
             result.setProblem(RegionLink.describe(e));
         }
         return result.build();
     }
 
-    private void compare(RegionComparison.Builder result) {
-        ReplicationPosition theirs = other.exchange(own).getState().getPosition();
+    private void compare(RegionComparison.Builder result, ReplicationPosition theirs) {
         result.setPosition(theirs.getSequence() < own.getPosition().getSequence() ? theirs : own.getPosition());
         HashReplicatedRecordsRequest.Builder request =
                 HashReplicatedRecordsRequest.newBuilder().setPosition(result.getPosition());
-        Both all = hash(request.build());
-        List<Integer> buckets = IntStream.range(0, all.ours().getBucketsCount())
-                .filter(i -> !all.ours().getBuckets(i).equals(all.theirs().getBuckets(i)))
-                .boxed()
-                .toList();
-        result.setRecords(all.ours().getRecords()).setEqual(buckets.isEmpty());
-        if (!buckets.isEmpty()) {
-            buckets.stream().limit(ReplicationQueries.NAMED_BUCKETS_MAX).forEach(request::addBuckets);
-            Both named = hash(request.build());
+        HashReplicatedRecordsResponse ours = ours(request.setFromKey(from));
+        HashReplicatedRecordsResponse others = theirs(request.setToKey(ours.getNextKey()));
+        if (!others.getNextKey().equals(ours.getNextKey())) {
+            // The other region has more rows in that range.
+            ours = ours(request.setToKey(others.getNextKey()));
+        }
+        if (!ours.getHash().equals(others.getHash())) {
+            request.setNamed(true);
             List<String> differences = differences(
                     own.getRegion(),
-                    named.ours().getNamedMap(),
+                    ours(request).getNamedMap(),
                     result.getRegion(),
-                    named.theirs().getNamedMap());
+                    theirs(request).getNamedMap());
             differences.stream().limit(DIFFERENCES_MAX).forEach(result::addDifferences);
-            result.setMore(differences.size() > DIFFERENCES_MAX || buckets.size() > request.getBucketsCount());
+            result.setMore(differences.size() > DIFFERENCES_MAX);
         }
+        result.setRecords(ours.getRecords())
+                .setNextKey(ours.getNextKey())
+                .setEqual(ours.getHash().equals(others.getHash()));
     }
 
     /** In words and in order of name, from the hashes of records in two regions. */
-    static List<String> differences(
+    private static List<String> differences(
             String here, Map<String, ByteString> ours, String there, Map<String, ByteString> theirs) {
         TreeMap<String, String> found = new TreeMap<>();
         theirs.keySet().forEach(name -> found.put(name, name + " is missing in " + here));
@@ -79,20 +79,19 @@ record Comparison(RegionState own, StoreView view, RegionLink other, Deadline de
         return List.copyOf(found.values());
     }
 
-    /** Both regions read at the same time. */
-    private Both hash(HashReplicatedRecordsRequest request) {
-        // Without retries the one attempt has all the time.
-        CallSettings settings = CallSettings.DEFAULT
-                .withRetries(false)
-                .withDeadline(Duration.ofMillis(Math.max(1, deadline.remainingMs())));
-        CompletableFuture<HashReplicatedRecordsResponse> theirs =
-                other.client().callAsync(ReplicationServiceGrpc.getHashReplicatedRecordsMethod(), request, settings);
-        QueryResult ours = Queries.answer(view, request);
-        if (ours instanceof QueryResult.Refused(ErrorDetail error)) {
+    private HashReplicatedRecordsResponse ours(HashReplicatedRecordsRequest.Builder request) {
+        QueryResult result = Queries.answer(view, request.build());
+        if (result instanceof QueryResult.Refused(ErrorDetail error)) {
             throw new RegistryException(error);
         }
-        return new Both(
-                (HashReplicatedRecordsResponse) ((QueryResult.Answered) ours).response(),
-                Waits.await(theirs, deadline));
+        return (HashReplicatedRecordsResponse) ((QueryResult.Answered) result).response();
+    }
+
+    private HashReplicatedRecordsResponse theirs(HashReplicatedRecordsRequest.Builder request) {
+        return other.client()
+                .call(
+                        ReplicationServiceGrpc.getHashReplicatedRecordsMethod(),
+                        request.build(),
+                        CallSettings.DEFAULT.withDeadline(Duration.ofMillis(Math.max(1, deadline.remainingMs()))));
     }
 }

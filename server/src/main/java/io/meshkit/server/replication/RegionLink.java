@@ -106,6 +106,20 @@ final class RegionLink implements AutoCloseable {
         return !current.passed();
     }
 
+    /** The region has called. If this node cannot call it, that still tells how much a forced promotion would lose. */
+    void told(RegionState state) {
+        Answer last = answer;
+        if (!last.status().getReachable()
+                && state.getPosition().getSequence()
+                        > last.status().getState().getPosition().getSequence()) {
+            answer = new Answer(
+                    last.status().toBuilder().setState(state).build(),
+                    last.ownSequence(),
+                    last.ownLagMs(),
+                    last.atNanos());
+        }
+    }
+
     void askNow() {
         wake.release();
     }

@@ -1,6 +1,7 @@
 package io.meshkit.server.replication;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Times;
@@ -44,7 +45,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                                 exchange(((ExchangeRegionStateRequest) request).getOwn(), principal, deadline),
                 NodeVerbs.name(ListRegionsRequest.getDefaultInstance()), (request, principal, deadline) -> list(),
                 NodeVerbs.name(VerifyReplicationRequest.getDefaultInstance()),
-                        (request, principal, deadline) -> verify(deadline));
+                        (request, principal, deadline) -> verify((VerifyReplicationRequest) request, deadline));
     }
 
     /** The minters of the other verbs, and the one that adds to a promotion what its preflight needs. */
@@ -83,6 +84,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                         && principal.method().equals(AccessResolver.MTLS_METHOD))
                 .isPresent()) {
             regions.heard(caller.getReplication());
+            regions.link(caller.getRegion()).ifPresent(link -> link.told(caller));
         }
         barrier.confirm(deadline);
         try (StoreSnapshot view = replica.snapshot()) {
@@ -120,15 +122,23 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
         return list.build();
     }
 
-    private VerifyReplicationResponse verify(Deadline deadline) {
+    private VerifyReplicationResponse verify(VerifyReplicationRequest request, Deadline deadline) {
         barrier.confirm(deadline);
         if (regions.name().isEmpty()) {
             throw new RegistryException(RegionStates.notReplicated());
         }
         VerifyReplicationResponse.Builder response = VerifyReplicationResponse.newBuilder();
-        for (RegionLink link : regions.links()) {
+        List<RegionLink> links = request.getRegion().isEmpty()
+                ? regions.links()
+                : List.of(regions.link(request.getRegion())
+                        .orElseThrow(() -> RegistryException.of(
+                                ErrorCode.NOT_FOUND,
+                                "there is no other region " + request.getRegion(),
+                                "omnirelay mesh replication status lists them")));
+        for (RegionLink link : links) {
             try (StoreSnapshot view = replica.snapshot()) {
-                response.addComparisons(new Comparison(regions.own(view), view, link, deadline).run());
+                response.addComparisons(
+                        new Comparison(regions.own(view), view, link, request.getFromKey(), deadline).run());
             }
         }
         return response.build();
