@@ -75,4 +75,17 @@ class ShardOwnerFailoverTest {
         assertThat(a.told).endsWith("lost 1");
         assertThat(a.given.get(0).isOwned()).isFalse();
     }
+
+    @Test
+    void holdThatWasReleased_isNotTakenUpAgainUnderItsEpoch() {
+        assign("a");
+        Shard held = registry.shard("1");
+        assign("b");
+        // Out of the way: until it notices, both work on the shard.
+        b.kill();
+        failOverTo(held);
+
+        assertThat(a.told).containsExactly("+1", "-1", "+1");
+        assertThat(a.given.get(1).epoch()).isGreaterThan(held.getHolder().getEpoch());
+    }
 }

@@ -15,6 +15,7 @@ import io.meshkit.v1.Policies;
 import io.meshkit.v1.Quorum;
 import io.meshkit.v1.Quotas;
 import io.meshkit.v1.Rebalance;
+import io.meshkit.v1.ReplicationProto;
 import io.meshkit.v1.Settings;
 import io.meshkit.v1.Shards;
 import io.meshkit.v1.Snapshots;
@@ -47,6 +48,7 @@ final class ContractServices {
                     Bootstrap.getDescriptor(),
                     Policies.getDescriptor(),
                     Quotas.getDescriptor(),
+                    ReplicationProto.getDescriptor(),
                     Ownership.getDescriptor(),
                     Rebalance.getDescriptor(),
                     Settings.getDescriptor(),

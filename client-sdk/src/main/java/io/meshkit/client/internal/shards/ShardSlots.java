@@ -206,7 +206,7 @@ public final class ShardSlots {
         settleAll();
     }
 
-    /** The registry has this worker as the holder of another's shard: it is given back once no handler works on it. */
+    /** The registry has this worker as the holder of a shard that it has let go: that is given back once no handler works on it. */
     void heldStill(Shard record) {
         ShardSlot slot = slots.computeIfAbsent(record.getShardId(), id -> new ShardSlot(id, context.nanoTime()));
         slot.stray = record.getHolder();
@@ -264,6 +264,12 @@ public final class ShardSlots {
             return;
         }
         if (lease == 0 || authority == null || !claiming || slot.isOutdated(wanted) || slot.rests(context.nanoTime())) {
+            return;
+        }
+        if (context.failovers() > 0 && wanted.getHolder().getLeaseId() == lease) {
+            // Its release was lost. Others may have held the shard since, so that epoch must not be used again.
+            slot.refusedBy = wanted;
+            heldStill(wanted);
             return;
         }
         enter(slot, Phase.CLAIMING);
