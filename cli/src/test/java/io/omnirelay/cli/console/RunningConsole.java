@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 /** A running {@code omnirelay console}. */
 record RunningConsole(Process process, String address) {
     /** @param context the directory of a client.yaml */
-    static RunningConsole start(Path context) throws IOException {
+    static RunningConsole start(Path context) throws IOException, InterruptedException {
         Path command = Path.of(System.getProperty("omnirelay.home"), "bin", "omnirelay");
         Process process = new ProcessBuilder(
                         command.toString(), "console", "--no-browser", "--context", context.toString())
@@ -26,7 +26,13 @@ record RunningConsole(Process process, String address) {
                 .start();
         String line = process.inputReader(StandardCharsets.UTF_8).readLine();
         assertThat(line).matches("http://127\\.0\\.0\\.1:\\d+/[\\w-]{32}/console");
-        return new RunningConsole(process, line.substring(0, line.lastIndexOf('/')));
+        RunningConsole console = new RunningConsole(process, line.substring(0, line.lastIndexOf('/')));
+        // On a busy machine the first handshake of a new JVM can take longer than the proxy waits.
+        int tries = 10;
+        while (tries > 0 && console.send("GET", "/readyz", "").statusCode() != 200) {
+            tries--;
+        }
+        return console;
     }
 
     HttpResponse<String> send(String method, String path, String body) throws IOException, InterruptedException {
