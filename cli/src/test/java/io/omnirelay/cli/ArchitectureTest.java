@@ -304,9 +304,12 @@ class ArchitectureTest {
         return GENERATED.or(resideInAPackage("io.meshkit.api.."));
     }
 
-    /** The message that carries an error across the wire; the transport knows no other message. */
+    /** The message that carries an error across the wire, with the addresses in it; the transport knows no other message. */
     private static DescribedPredicate<JavaClass> errorDetail() {
-        return DescribedPredicate.describe("ErrorDetail", c -> c.getName().startsWith("io.meshkit.v1.ErrorDetail"));
+        return DescribedPredicate.describe(
+                "ErrorDetail",
+                c -> c.getName().startsWith("io.meshkit.v1.ErrorDetail")
+                        || c.getName().startsWith("io.meshkit.v1.NodeAddress"));
     }
 
     private static DescribedPredicate<JavaClass> primitive() {

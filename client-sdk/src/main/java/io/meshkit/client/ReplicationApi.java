@@ -20,7 +20,6 @@ import io.meshkit.v1.ReplicationMutationResponse;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.StartReplicationRequest;
 import io.meshkit.v1.UnfenceWritesRequest;
-import io.meshkit.v1.VerifyReplicationRequest;
 import io.meshkit.v1.VerifyReplicationResponse;
 import java.util.concurrent.CompletableFuture;
 
@@ -154,13 +153,12 @@ public class ReplicationApi {
         return client.callAsync(ReplicationServiceGrpc.getListRegionsMethod(), ListRegionsRequest.getDefaultInstance());
     }
 
-    /** Compares the records of this region with those of each other one. */
+    /** Compares the records of this region with those of each other one, page by page; the deadline is per page. */
     public VerifyReplicationResponse verify() {
         return Answer.of(verifyAsync());
     }
 
     public CompletableFuture<VerifyReplicationResponse> verifyAsync() {
-        return client.callAsync(
-                ReplicationServiceGrpc.getVerifyReplicationMethod(), VerifyReplicationRequest.getDefaultInstance());
+        return client.forUser(new ComparisonPages(client).all());
     }
 }

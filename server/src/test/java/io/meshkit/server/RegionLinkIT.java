@@ -1,6 +1,7 @@
 package io.meshkit.server;
 
 import static io.meshkit.domain.records.PeerKind.PEER;
+import static io.meshkit.domain.records.ShardKind.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -231,7 +232,8 @@ class RegionLinkIT {
         until(() -> us.row().getPosition().equals(eu.row().getPosition()));
     }
 
-    private RegionComparison compared() {
+    private RegionComparison compared() throws InterruptedException {
+        until(() -> us.sees(eu).getReachable());
         return us.client.replication().verify().getComparisons(0);
     }
 

@@ -16,7 +16,6 @@ import io.meshkit.v1.ReplicationMutationResponse;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.UnfenceWritesRequest;
-import io.meshkit.v1.VerifyReplicationRequest;
 import io.meshkit.v1.VerifyReplicationResponse;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Prose;
@@ -201,19 +200,14 @@ final class ReplicationCommand {
     }
 
     @Command(
-            description =
-                    "Compares this region's records with each other region's, and names what differs. Waits 2m, or for --timeout.",
+            description = "Compares this region's records with each other region's, and names what differs.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {"0:All are equal.", "1:Records differ.", "9:A region could not be compared."})
     @Without("--consistency")
     int verify() {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
-            VerifyReplicationResponse response = sessions.home()
-                    .client()
-                    .call(
-                            ReplicationServiceGrpc.getVerifyReplicationMethod(),
-                            VerifyReplicationRequest.getDefaultInstance(),
-                            mesh.global().settings(Duration.ofMinutes(2)));
+            VerifyReplicationResponse response =
+                    sessions.home().client().replication().verify();
             List<RegionComparison> all = response.getComparisonsList();
             mesh.print(response, () -> ReplicationTexts.comparisons(all, mesh.streams()));
             if (all.stream().anyMatch(one -> !one.getEqual() && one.getProblem().isEmpty())) {

@@ -27,12 +27,15 @@ record Comparison(RegionState own, StoreView view, RegionLink other, ByteString 
     RegionComparison run() {
         RegionComparison.Builder result =
                 RegionComparison.newBuilder().setRegion(other.region().getName());
-        RegionStatus last = other.refreshed().join().status();
-        if (!last.getReachable()) {
+        RegionStatus last = other.answer().status();
+        // Asking a dead region would take the time of the others.
+        if (!last.getReachable()
+                && from.isEmpty()
+                && !other.refreshed().join().status().getReachable()) {
             return result.setProblem(last.getProblem()).build();
         }
         try {
-            compare(result, last.getState().getPosition());
+            compare(result, other.exchange(own).getState().getPosition());
         } catch (RegistryException e) {
             result.setProblem(RegionLink.describe(e));
         }

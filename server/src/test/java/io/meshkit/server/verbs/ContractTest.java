@@ -18,6 +18,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.server.leases.LeaseVerbs;
 import io.meshkit.server.members.MemberVerbs;
 import io.meshkit.server.reload.ReloadVerbs;
+import io.meshkit.server.replication.ReplicationVerbs;
 import io.meshkit.server.verbs.capacity.CapacityVerbs;
 import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchVerbs;
