@@ -68,7 +68,9 @@ public final class Itinerary {
         if (reach != Reach.HOME) {
             regions.acceptedBy(router);
         }
-        context.scout().answered(by, lasting);
+        if (follows()) {
+            context.scout().answered(by, lasting);
+        }
     }
 
     /** Learns from a failed attempt. @return whether it was refused, but another region may take it */

@@ -174,6 +174,8 @@ public final class NodeChannel {
 
     void failedAside(Route route, Failure failure) {
         transport.failed(route, failure.connected());
+        // Else the channel would go on connecting by itself.
+        channels.resetBackoff();
     }
 
     void connected(long attempt) {
