@@ -9,6 +9,7 @@ import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.grpc.InteropFixture;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -31,6 +32,21 @@ class FlupkeIT {
                 .build();
     }
 
+    /**
+     * flupke's QUIC sends its ClientHello before it notes that it has. An answer in between ends the handshake without a
+     * reason; only that is tried once more.
+     */
+    private static <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body) throws Exception {
+        try {
+            return client().send(request, body);
+        } catch (ConnectException e) {
+            if (!"Handshake error: ".equals(e.getMessage())) {
+                throw e;
+            }
+            return client().send(request, body);
+        }
+    }
+
     private static HttpRequest.Builder to(int port, String path) {
         return HttpRequest.newBuilder(URI.create("https://localhost:" + port + path))
                 .timeout(Duration.ofSeconds(30));
@@ -39,8 +55,8 @@ class FlupkeIT {
     @Test
     void get_isAnswered() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
-            HttpResponse<String> answer = client().send(
-                            to(library.server.httpsPort(), "/library/books/b1").build(), BodyHandlers.ofString());
+            HttpResponse<String> answer =
+                    send(to(library.server.httpsPort(), "/library/books/b1").build(), BodyHandlers.ofString());
 
             assertThat(answer.statusCode()).isEqualTo(200);
             assertThat(answer.headers().firstValue("x-omnirelay-transport")).hasValue("http3;json");
@@ -52,12 +68,12 @@ class FlupkeIT {
     void post_isAnswered() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
             String title = "t".repeat(300_000);
-            HttpResponse<String> answer = client().send(
-                            to(library.server.httpsPort(), "/library/books")
-                                    .header("content-type", "application/json")
-                                    .POST(BodyPublishers.ofString("{\"book\":{\"title\":\"" + title + "\"}}"))
-                                    .build(),
-                            BodyHandlers.ofString());
+            HttpResponse<String> answer = send(
+                    to(library.server.httpsPort(), "/library/books")
+                            .header("content-type", "application/json")
+                            .POST(BodyPublishers.ofString("{\"book\":{\"title\":\"" + title + "\"}}"))
+                            .build(),
+                    BodyHandlers.ofString());
 
             assertThat(answer.statusCode()).isEqualTo(200);
             assertThat(answer.body()).contains(title);
@@ -67,10 +83,10 @@ class FlupkeIT {
     @Test
     void events_areStreamed() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
-            HttpResponse<String> answer = client().send(
-                            to(library.server.httpsPort(), "/library/books:watch?count=3")
-                                    .build(),
-                            BodyHandlers.ofString());
+            HttpResponse<String> answer = send(
+                    to(library.server.httpsPort(), "/library/books:watch?count=3")
+                            .build(),
+                    BodyHandlers.ofString());
 
             assertThat(answer.headers().firstValue("content-type")).hasValue("text/event-stream");
             assertThat(answer.body().lines().filter(line -> line.startsWith("data: ")))
@@ -82,7 +98,7 @@ class FlupkeIT {
     void unknownPath_isProblem() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
             HttpResponse<String> answer =
-                    client().send(to(library.server.httpsPort(), "/nowhere").build(), BodyHandlers.ofString());
+                    send(to(library.server.httpsPort(), "/nowhere").build(), BodyHandlers.ofString());
 
             assertThat(answer.statusCode()).isEqualTo(404);
             assertThat(answer.headers().firstValue("content-type")).hasValue("application/problem+json");
@@ -99,13 +115,13 @@ class FlupkeIT {
                     .putInt(message.length)
                     .put(message)
                     .array();
-            HttpResponse<byte[]> answer = client().send(
-                            to(server.server.httpsPort(), "/omnirelay.test.v1.InteropService/UnaryCall")
-                                    .header("content-type", "application/grpc")
-                                    .header("te", "trailers")
-                                    .POST(BodyPublishers.ofByteArray(frame))
-                                    .build(),
-                            BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> answer = send(
+                    to(server.server.httpsPort(), "/omnirelay.test.v1.InteropService/UnaryCall")
+                            .header("content-type", "application/grpc")
+                            .header("te", "trailers")
+                            .POST(BodyPublishers.ofByteArray(frame))
+                            .build(),
+                    BodyHandlers.ofByteArray());
 
             assertThat(answer.headers().firstValue("content-type")).hasValue("application/grpc");
             ByteBuffer body = ByteBuffer.wrap(answer.body());
