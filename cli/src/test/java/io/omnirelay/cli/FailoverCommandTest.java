@@ -16,6 +16,7 @@ import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RejoinRegionRequest;
+import io.meshkit.v1.ReplicationPosition;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -130,6 +131,7 @@ class FailoverCommandTest {
             page.addEntriesBuilder()
                     .addChanges(RecordChange.newBuilder().setName("peer-" + next))
                     .getOriginBuilder()
+                    .setBefore(ReplicationPosition.newBuilder().setSequence(next - 1))
                     .getAfterBuilder()
                     .setSequence(next);
             return next > 2 ? null : page.build();

@@ -71,7 +71,8 @@ class VerbCoverageTest {
                 }
             }
             BY_OPTION.forEach(line -> cli.run(line.split(" ")));
-            registry.calls().forEach(call -> reached.add(call.method())); registry.requests("ListRegions").forEach(request -> reached.add("ListRegions"));
+            registry.calls().forEach(call -> reached.add(call.method()));
+            registry.requests("ListRegions").forEach(request -> reached.add("ListRegions"));
         }
         assertThat(reached)
                 .containsAll(FakeRegistry.SERVICES.stream()

@@ -77,7 +77,9 @@ record LostChanges(Session session) {
                         all.next().toBuilder().clearHash().clearTerm().clearLogIndex();
                 entry.getOriginBuilder().clearRetry().clearCounters();
                 out.println(Json.item(Json.yaml(entry.build())));
-                listed.addAndGet(entry.getChangesCount());
+                // Not its changes: an approval that it has used is among those, and is not replicated.
+                listed.addAndGet(entry.getOrigin().getAfter().getSequence()
+                        - entry.getOrigin().getBefore().getSequence());
             }
             out.println("listedRecords: " + listed);
         });

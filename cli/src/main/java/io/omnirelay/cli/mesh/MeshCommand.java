@@ -101,8 +101,10 @@ public final class MeshCommand {
         return Session.open(global, streams);
     }
 
-/** For what each region has of its own, such as its history. */
-Session sessionOfOneRegion() { return Session.ofOneRegion(global, streams); }
+    /** For what each region has of its own, such as its history. */
+    Session sessionOfOneRegion() {
+        return Session.ofOneRegion(global, streams);
+    }
 
     /**
      * Calls a read and shows the response.

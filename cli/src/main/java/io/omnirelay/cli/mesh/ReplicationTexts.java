@@ -18,6 +18,7 @@ import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
 import java.io.PrintStream;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.Stream;
 
 /** How regions, failovers and comparisons are shown to people. */
@@ -95,10 +96,10 @@ final class ReplicationTexts {
     static void preflight(List<PreflightCheck> checks, PrintStream out) {
         int width = checks.stream().mapToInt(check -> check.getName().length()).reduce("CHECK".length(), Math::max);
         String row = "%-" + width + "s  %-6s  ";
-        out.println(row.formatted("CHECK", "RESULT") + "FOUND");
+        out.println(String.format(Locale.ROOT, row, "CHECK", "RESULT") + "FOUND");
         for (PreflightCheck check : checks) {
             Prose.beside(
-                    row.formatted(Visible.line(check.getName()), check.getPassed() ? "ok" : "FAILED"),
+                    String.format(Locale.ROOT, row, Visible.line(check.getName()), check.getPassed() ? "ok" : "FAILED"),
                     check.getFound(),
                     out);
         }

@@ -62,9 +62,12 @@ public final class Session implements AutoCloseable {
 
     /** A session whose calls stay with the named quorum, even if another region is the primary. */
     public static Session ofOneRegion(GlobalOptions global, Streams streams) {
-        return ofOneRegion(global, streams, TIMEOUT_DEFAULT); }
+        return ofOneRegion(global, streams, TIMEOUT_DEFAULT);
+    }
 
-static Session ofOneRegion(GlobalOptions global, Streams streams, Duration timeoutDefault) { return open(global, streams, timeoutDefault, global.context(), false); }
+    static Session ofOneRegion(GlobalOptions global, Streams streams, Duration timeoutDefault) {
+        return open(global, streams, timeoutDefault, global.context(), false);
+    }
 
     /** @param context a client.yaml or its directory, instead of the one that the options name */
     public static Session ofOneRegion(GlobalOptions global, Streams streams, Path context) {
@@ -115,7 +118,8 @@ static Session ofOneRegion(GlobalOptions global, Streams streams, Duration timeo
             boolean followsPrimary) {
         MeshKitClientBuilder builder = context.toBuilder()
                 .settings(settings)
-                .followPrimary(followsPrimary).transport(global.transport(streams.environment(), context.transport()));
+                .followPrimary(followsPrimary)
+                .transport(global.transport(streams.environment(), context.transport()));
         if (global.verbose()) {
             builder.onCall(new CallTrace(streams)::print);
         }
@@ -146,7 +150,11 @@ static Session ofOneRegion(GlobalOptions global, Streams streams, Duration timeo
 
     /** A client for the same nodes that uses this transport only; the caller closes it. */
     public MeshKitClient over(TransportMode transport) {
-        return context.toBuilder().settings(settings).followPrimary(false).transport(transport).build();
+        return context.toBuilder()
+                .settings(settings)
+                .followPrimary(false)
+                .transport(transport)
+                .build();
     }
 
     public MeshKitClient client() {
