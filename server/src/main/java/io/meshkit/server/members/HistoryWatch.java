@@ -25,17 +25,13 @@ public final class HistoryWatch implements AutoCloseable {
     private static final long ASK_MS = 1_000;
     private static final long INTERVAL_MS = 5_000;
 
-    /** Being ahead for fewer checks is normal: the leader soon applies what it has committed. */
-    private static final int AHEAD_MAX = 4;
-
     private final Replica replica;
     private final MemberCalls calls;
     private final FatalHandler fatal;
     private final Thread thread;
     private volatile boolean closed;
 
-    /** Consecutive checks in which the leader did not have this member's newest revision. */
-    private int ahead;
+    private final LeaderStandstill standstill = new LeaderStandstill();
 
     HistoryWatch(Replica replica, MemberCalls calls, FatalHandler fatal) {
         this.replica = replica;
@@ -70,15 +66,17 @@ public final class HistoryWatch implements AutoCloseable {
         Optional<NodeId> leader = replica.leader().filter(id -> !id.equals(replica.self()));
         Optional<HistoryPoint> own = HistoryPoint.at(replica, 0);
         if (leader.isEmpty() || own.isEmpty()) {
-            ahead = 0;
+            standstill.forget();
             return;
         }
         long newest = own.get().revision();
         MembersResponse said = ask(leader.get(), newest);
-        ahead = said.getRevision() < newest && !said.getHistoryHash().isEmpty() ? ahead + 1 : 0;
+        boolean staysBehind = standstill.note(
+                said.getRevision(),
+                said.getRevision() < newest && !said.getHistoryHash().isEmpty());
         if (!agrees(said)) {
             tell(leader.get(), firstOther(leader.get(), newest), newest);
-        } else if (ahead >= AHEAD_MAX) {
+        } else if (staysBehind) {
             tell(leader.get(), said.getRevision() + 1, newest);
         }
     }

@@ -1,0 +1,28 @@
+package io.meshkit.server.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class LeaderStandstillTest {
+    private final LeaderStandstill standstill = new LeaderStandstill();
+
+    @Test
+    void leader_thatReplaysItsLogBehindThisMember_lacksNothing() {
+        assertThat(Stream.of(10, 20, 30, 40, 50, 60).map(revision -> standstill.note(revision, true)))
+                .containsOnly(false);
+    }
+
+    @Test
+    void leader_thatStaysAtOneRevisionBehind_isFoundByTheFourthCheck() {
+        assertThat(Stream.of(10, 20, 20, 20, 20).map(revision -> standstill.note(revision, true)))
+                .containsExactly(false, false, false, false, true);
+    }
+
+    @Test
+    void leader_ofAQuietQuorum_lacksNothing() {
+        assertThat(Stream.of(20, 20, 20, 20, 20).map(revision -> standstill.note(revision, false)))
+                .containsOnly(false);
+    }
+}
