@@ -46,7 +46,9 @@ public record Applied(
     /** Whether the entry may have changed this region's role, or what it knows of the others. */
     public boolean concernsRegions() {
         for (AuditEntry entry : entries) {
-            if (entry.getVerb().equals("Backfill") || entry.getVerb().equals("RejoinRegion")) {
+            // The last step of a backfill has no records; its first changes the replication record.
+            boolean endsBackfill = entry.getVerb().equals("Backfill") && entry.getChangesCount() == 0;
+            if (endsBackfill || entry.getVerb().equals("RejoinRegion")) {
                 return true;
             }
         }
