@@ -72,7 +72,7 @@ spec:
           args: [server, run, --config, /var/lib/meshkit-registry/node/server.yaml]
           env:
             - name: OMNIRELAY_SERVER_JAVA_OPTS
-              value: -Xms128m -Xmx1g -XX:+UseCompactObjectHeaders -XX:+ExitOnOutOfMemoryError
+              value: -Xms128m -Xmx1g
             - {name: OMNIRELAY_LISTEN_HOST, value: 0.0.0.0}
             # After the first start: existing. A member that has lost its volume then fetches everything from the others.
             - {name: OMNIRELAY_NODE_INITIAL_STATE, value: new}

@@ -32,10 +32,20 @@ public record AotCache(Path file, AotSources sources) {
     /** JVM flags to use the cache; none if it is missing, or was made from other jars or another JDK. */
     public List<String> flags(Map<String, String> environment) {
         boolean off = environment.getOrDefault(VARIABLE, "").equals("off");
-        return !off && isCurrent() ? flags("-XX:AOTCache=" + file) : List.of();
+        return !off && isCurrent() ? flags("-XX:AOTCache=" + file, libraryPath()) : List.of();
     }
 
-    private boolean isCurrent() {
+    /** The directory of the native libraries that were unpacked from the same jars. */
+    Path nativeLibraries() {
+        return file.resolveSibling("native");
+    }
+
+    private String libraryPath() {
+        return "-Djava.library.path=" + nativeLibraries();
+    }
+
+    /** Whether it is there, and made from the JDK and jars of now. */
+    public boolean isCurrent() {
         try {
             return Files.isRegularFile(file)
                     && Files.isRegularFile(madeOf())
@@ -47,12 +57,21 @@ public record AotCache(Path file, AotSources sources) {
 
     /** JVM flags for the recording run. */
     public List<String> recordingFlags() {
-        return flags("-XX:AOTMode=record", "-XX:AOTConfiguration=" + recording());
+        return flags("-XX:AOTMode=record", "-XX:AOTConfiguration=" + recording(), libraryPath());
     }
 
-    /** JVM flags that make a cache from the recording, for {@link #complete}. */
+    /**
+     * JVM flags that make a cache from the recording, for {@link #complete}. It gets no machine code, which would be for
+     * this processor: caches travel in packages and on volumes.
+     */
     public List<String> makingFlags() {
-        return flags("-XX:AOTMode=create", "-XX:AOTConfiguration=" + recording(), "-XX:AOTCache=" + fresh());
+        return flags(
+                "-XX:AOTMode=create",
+                "-XX:AOTConfiguration=" + recording(),
+                "-XX:AOTCache=" + fresh(),
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-AOTAdapterCaching",
+                "-XX:-AOTStubCaching");
     }
 
     /**

@@ -19,6 +19,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -47,6 +48,9 @@ public final class CommandLineJar {
     private static final int JAVA_17 = 61;
     private static final String SERVICES = "META-INF/services/";
 
+    /** Any fixed time: the same jars give the same bytes. */
+    private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
+
     /** Jars that only other programs of the distribution use. One missing from the list costs some time, no more. */
     private static final Pattern OF_OTHER_PROGRAMS = Pattern.compile(
             "(meshkit-(bench|jepsen|raft-state-machine|server|storage)|ratis|rocksdbjni|zookeeper|jetcd|vertx|jmh"
@@ -70,6 +74,8 @@ public final class CommandLineJar {
                 jar.setLevel(Deflater.BEST_SPEED);
                 write(library, jar);
             }
+            // A cache fits only while its jar keeps its time, and a package gives all its files one.
+            Files.setLastModifiedTime(fresh, Files.getLastModifiedTime(library));
             Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {
             Files.deleteIfExists(fresh);
@@ -127,7 +133,9 @@ public final class CommandLineJar {
     }
 
     private static void add(JarOutputStream jar, String name, byte[] content) throws IOException {
-        jar.putNextEntry(new JarEntry(name));
+        JarEntry entry = new JarEntry(name);
+        entry.setTimeLocal(ENTRY_TIME);
+        jar.putNextEntry(entry);
         jar.write(content);
         jar.closeEntry();
     }

@@ -30,6 +30,18 @@ public final class HelpPages {
         }
     }
 
+    /** All commands with the options that their help shows, for the manual pages of a package. */
+    public static CommandLine commands() {
+        CommandLine root = Main.wholeCommandLine(Streams.ofProcess());
+        dropUnused(root);
+        return root;
+    }
+
+    private static void dropUnused(CommandLine command) {
+        command.getSubcommands().values().forEach(HelpPages::dropUnused);
+        HelpText.dropUnused(command.getCommandSpec());
+    }
+
     private static void write(CommandLine command, String name, String prefix, Path directory, String suffix)
             throws IOException {
         for (Map.Entry<String, CommandLine> child : command.getSubcommands().entrySet()) {

@@ -37,7 +37,7 @@ final class HelpText {
     }
 
     /** Removes options for good: the command line prints its help last, and parses nothing after that. */
-    private static void dropUnused(CommandSpec spec) {
+    static void dropUnused(CommandSpec spec) {
         for (String option : CommonOptions.unusedBy(spec)) {
             OptionSpec found = spec.findOption(option);
             if (found != null) {

@@ -1,5 +1,6 @@
 package io.omnirelay.cli;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,16 +51,25 @@ public record Installation(String java, String classPath, Optional<Path> home) {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString());
         String classPath = home == null
                 ? System.getProperty("java.class.path")
-                : library(Path.of(home)).toAbsolutePath() + "/*";
+                : classPath(library(Path.of(home)).toAbsolutePath());
         return new Installation(java, classPath, Optional.ofNullable(home).map(Path::of));
+    }
+
+    /**
+     * A package has a jar that names all others. Its caches were made elsewhere and fit one order of jars only, while
+     * that of {@code *} is the file system's.
+     */
+    private static String classPath(Path library) {
+        Path ordered = library.resolve("class-path.jar");
+        return Files.isRegularFile(ordered) ? ordered.toString() : library + "/*";
     }
 
     /** The AOT cache of a program; empty without a home, as there is no place for one. */
     public Optional<AotCache> aotCache(String mainClass) {
         String name = mainClass.equals(SERVER) ? "server.aot" : "command-line.aot";
         return home.map(Path::toAbsolutePath)
-                .map(directory -> new AotCache(
-                        directory.resolve("aot").resolve(name), new AotSources(javaHome(), library(directory))));
+                .map(directory ->
+                        new AotCache(caches(directory).resolve(name), new AotSources(javaHome(), library(directory))));
     }
 
     /** The class path of a command that has a cache, as in the launcher script. */
@@ -69,7 +79,7 @@ public record Installation(String java, String classPath, Optional<Path> home) {
 
     /** The directory of native libraries for a command that has a cache, as in the launcher script. */
     public static Path nativeLibraries(AotCache cache) {
-        return cache.file().resolveSibling("native");
+        return cache.nativeLibraries();
     }
 
     /** The same installation with this class path. */
@@ -79,6 +89,11 @@ public record Installation(String java, String classPath, Optional<Path> home) {
 
     private Path javaHome() {
         return Path.of(java).toAbsolutePath().resolve("../..").normalize();
+    }
+
+    private static Path caches(Path home) {
+        @Nullable String named = System.getProperty("omnirelay.aot");
+        return named == null ? home.resolve("aot") : Path.of(named).toAbsolutePath();
     }
 
     private static Path library(Path home) {

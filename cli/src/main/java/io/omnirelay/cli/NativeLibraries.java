@@ -12,11 +12,16 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
 
 /**
- * The native libraries of this platform, unpacked once from their jars: else every command unpacks them again, which
- * takes a quarter of its time. The launcher passes their directory to Java.
+ * The native libraries of this platform, unpacked once from their jars: else every node and command unpacks them again,
+ * which takes a quarter of a command's time. The launcher passes their directory to Java.
  */
 public final class NativeLibraries {
     private static final String FOLDER = "META-INF/native/";
+    private static final String SYSTEM = System.getProperty("os.name").toLowerCase(Locale.ROOT);
+    private static final boolean ARM = System.getProperty("os.arch").matches("aarch64|arm64");
+
+    /** Elsewhere than on Linux with glibc, RocksDB looks for another name and then takes the library from its jar. */
+    private static final String ROCKSDB = ARM ? "librocksdbjni-linux-aarch64.so" : "librocksdbjni-linux64.so";
 
     private NativeLibraries() {}
 
@@ -32,6 +37,8 @@ public final class NativeLibraries {
                     for (JarEntry entry : Collections.list(jar.entries())) {
                         if (entry.getName().startsWith(FOLDER) && isOfThisPlatform(entry.getName())) {
                             copy(jar, entry, target.resolve(entry.getName().substring(FOLDER.length())));
+                        } else if (entry.getName().equals(ROCKSDB)) {
+                            copy(jar, entry, target.resolve(ROCKSDB));
                         }
                     }
                 }
@@ -50,12 +57,7 @@ public final class NativeLibraries {
 
     /** Netty's names end with the system's usual suffix, and include the processor's architecture. */
     private static boolean isOfThisPlatform(String name) {
-        String system = System.getProperty("os.name").toLowerCase(Locale.ROOT);
-        String processor = System.getProperty("os.arch").toLowerCase(Locale.ROOT);
-        String ending = system.startsWith("mac") ? "lib" : system.startsWith("windows") ? ".dll" : ".so";
-        return name.endsWith(ending)
-                // Not the copies that Ratis has renamed: no command uses them.
-                && !name.contains("ratis")
-                && name.contains(processor.matches("aarch64|arm64") ? "aarch_64" : "x86_64");
+        String ending = SYSTEM.startsWith("mac") ? "lib" : SYSTEM.startsWith("windows") ? ".dll" : ".so";
+        return name.endsWith(ending) && name.contains(ARM ? "aarch_64" : "x86_64");
     }
 }

@@ -8,19 +8,22 @@ import io.omnirelay.cli.HelpPages;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.NativeLibraries;
 import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.output.FileTrouble;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
 
 /**
  * {@code omnirelay quorum train}: makes this installation's AOT caches, for the server and the command line. The
- * launcher runs it after a build; a package runs it during installation.
+ * launcher runs it after a build; a package has run it when it was built, or does so when it is installed.
  */
 @Command(
         name = "train",
@@ -42,6 +45,9 @@ final class TrainCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;
 
+    @Option(names = "--if-stale", description = "Do nothing if the caches fit the jars and the JDK.")
+    boolean ifStale;
+
     @Override
     public Integer call() throws IOException {
         Installation installation = Installation.ofProcess();
@@ -52,12 +58,15 @@ final class TrainCommand implements Callable<Integer> {
                         "there is no installation to make a cache for",
                         "Run it by the launcher script omnirelay."));
         AotCache commandLine = installation.aotCache(Installation.COMMAND_LINE).orElseThrow();
-        Files.createDirectories(Layout.directoryOf(server.file()));
+        if (ifStale && server.isCurrent() && commandLine.isCurrent()) {
+            return 0;
+        }
+        Path made = Layout.directoryOf(server.file());
+        requireWritable(made);
         // The recorded programs must not use the old caches.
         server.remove();
         commandLine.remove();
         // From the jars that this process runs from: the caches are only kept if these have not changed meanwhile.
-        Path made = Layout.directoryOf(server.file());
         HelpPages.write(made.resolve("help"));
         CommandLineJar.make(commandLine.sources().library(), Installation.commandLineJar(commandLine));
         NativeLibraries.unpack(server.sources().library(), Installation.nativeLibraries(commandLine));
@@ -78,6 +87,18 @@ final class TrainCommand implements Callable<Integer> {
                 .println("Made the caches in " + server.file().getParent() + ": "
                         + (Files.size(server.file()) + Files.size(commandLine.file()) >> 20) + " MiB");
         return 0;
+    }
+
+    private static void requireWritable(Path directory) {
+        try {
+            Files.createDirectories(directory);
+            directory.getFileSystem().provider().checkAccess(directory, AccessMode.WRITE);
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "cannot write the caches: " + FileTrouble.of(e),
+                    "Run this as the owner of the installation, or name another directory in OMNIRELAY_AOT_DIR.");
+        }
     }
 
     private static void delete(Path directory) throws IOException {
