@@ -81,9 +81,9 @@ public final class Main {
     }
 
     /** On demand: the JDK's logs take a while to start. */
-    private static final class GrpcLog {
-        /** A strong reference, so that the logger is not garbage-collected and its level lost. */
-        static final Logger LOGGER = Logger.getLogger("io.grpc");
+    private static final class LibraryLogs {
+        /** Strong references, so that the loggers are not garbage-collected and their levels lost. */
+        static final List<Logger> ALL = List.of(Logger.getLogger("io.grpc"), Logger.getLogger("io.netty"));
     }
 
     private Main() {}
@@ -119,7 +119,7 @@ public final class Main {
             System.setProperty("slf4j.internal.verbosity", "ERROR");
             System.setProperty("slf4j.provider", "org.slf4j.helpers.NOP_FallbackServiceProvider");
         }
-        GrpcLog.LOGGER.setLevel(Level.OFF);
+        LibraryLogs.ALL.forEach(logger -> logger.setLevel(Level.OFF));
     }
 
     private static boolean isDebug(Streams streams) {
