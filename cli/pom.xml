@@ -190,6 +190,23 @@
             </goals>
             <configuration>
               <target>
+                <!-- An AOT cache takes no classes of signed jars, and each start would verify them. -->
+                <macrodef name="unsign">
+                  <attribute name="jar"/>
+                  <sequential>
+                    <move file="${project.build.directory}/dist/lib/@{jar}" tofile="${project.build.directory}/signed.zip"/>
+                    <jar destfile="${project.build.directory}/dist/lib/@{jar}" modificationtime="${ant.time}">
+                      <zipfileset src="${project.build.directory}/signed.zip" excludes="META-INF/*.SF,META-INF/*.*SA,META-INF/*.EC"/>
+                      <manifest>
+                        <attribute name="Created-By" value="Apache Ant"/>
+                        <attribute name="Multi-Release" value="true"/>
+                      </manifest>
+                    </jar>
+                  </sequential>
+                </macrodef>
+                <unsign jar="bcpkix-jdk18on-${bouncycastle.version}.jar"/>
+                <unsign jar="bcprov-jdk18on-${bouncycastle.version}.jar"/>
+                <unsign jar="bcutil-jdk18on-${bouncycastle.version}.jar"/>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
                 <copy file="${maven.multiModuleProjectDirectory}/omnirelay" todir="${project.build.directory}/dist/bin"/>
                 <chmod file="${project.build.directory}/dist/bin/omnirelay" perm="755"/>
@@ -202,4 +219,36 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>packages</id>
+      <build>
+        <plugins>
+          <plugin>
+            <!-- target/bom.json: what the distribution consists of, for deploy/packages. -->
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>${cyclonedx-maven-plugin.version}</version>
+            <executions>
+              <execution>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <outputFormat>json</outputFormat>
+                  <includeLicenseText>true</includeLicenseText>
+                  <includeBomSerialNumber>false</includeBomSerialNumber>
+                  <skipAttach>true</skipAttach>
+                  <skipNotDeployed>false</skipNotDeployed>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -76,7 +76,12 @@
               <goal>run</goal>
             </goals>
             <configuration>
-              <target>
+              <target xmlns:unless="ant:unless">
+                <!-- Only once for each jar: one that is written again has all its users compiled again. -->
+                <uptodate property="described" targetfile="${project.build.directory}/module.added">
+                  <srcfiles file="${project.build.directory}/${project.build.finalName}.jar"/>
+                  <srcfiles dir="src/main/module"/>
+                </uptodate>
                 <mkdir dir="${project.build.directory}/module"/>
                 <javac srcdir="src/main/module" destdir="${project.build.directory}/module" release="${maven.compiler.release}"
                        includeantruntime="false" modulepathref="maven.compile.classpath">
@@ -86,9 +91,10 @@
                   <compilerarg value="-Xlint:-requires-transitive-automatic"/>
                 </javac>
                 <jar destfile="${project.build.directory}/${project.build.finalName}.jar" update="true"
-                     modificationtime="${project.build.outputTimestamp}">
+                     modificationtime="${ant.time}" unless:set="described">
                   <fileset dir="${project.build.directory}/module"/>
                 </jar>
+                <touch file="${project.build.directory}/module.added"/>
               </target>
             </configuration>
           </execution>

@@ -87,6 +87,12 @@ public record Installation(String java, String classPath, Optional<Path> home) {
         return new Installation(java, jar.toString(), home);
     }
 
+    /** The same installation for a program that looks at its class path, and has no cache. */
+    Installation withEveryJar() {
+        return home.map(directory -> new Installation(java, library(directory).toAbsolutePath() + "/*", home))
+                .orElse(this);
+    }
+
     private Path javaHome() {
         return Path.of(java).toAbsolutePath().resolve("../..").normalize();
     }

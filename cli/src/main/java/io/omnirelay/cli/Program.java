@@ -48,6 +48,7 @@ record Program(String name, String description, String mainClass, String options
                 : arguments;
         streams.flush();
         Process process = new ProcessBuilder(Installation.ofProcess()
+                        .withEveryJar()
                         .command(mainClass, passed, List.of(), optionsVariable, streams.environment()))
                 .inheritIO()
                 .start();

@@ -1,0 +1,38 @@
+package io.meshkit.packages;
+
+import io.omnirelay.cli.HelpPages;
+import java.io.File;
+import java.io.IOException;
+import java.util.Set;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.UsageMessageSpec;
+import picocli.codegen.docgen.manpage.ManPageGenerator;
+
+/** Writes the manual page of each command, as AsciiDoc. */
+public final class ManPages {
+    private static final Set<String> PROGRAMS = Set.of("omnirelay server", "omnirelay bench", "omnirelay jepsen");
+
+    private ManPages() {}
+
+    /** @param arguments the directory */
+    public static void main(String[] arguments) throws IOException {
+        CommandLine root = HelpPages.commands();
+        complete(root, root.getCommandSpec().version());
+        System.exit(ManPageGenerator.generateManPage(
+                new File(arguments[0]), null, new boolean[0], true, root.getCommandSpec()));
+    }
+
+    private static void complete(CommandLine command, String[] version) {
+        command.getCommandSpec().version(version);
+        UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+        String name = command.getCommandSpec().qualifiedName();
+        if (PROGRAMS.contains(name)) {
+            usage.footer("This is a program of its own. For all its options: " + name + " --help");
+        }
+        // The generator leaves out a footer that has no heading.
+        if (usage.footer().length > 0 && usage.footerHeading().isEmpty()) {
+            usage.footerHeading("Notes");
+        }
+        command.getSubcommands().values().forEach(below -> complete(below, version));
+    }
+}
