@@ -1,0 +1,159 @@
+# shellcheck shell=bash disable=SC2034,SC2154
+# What the parts of .ci/packages share. Each has a directory $work, and defines a function omnirelay.
+
+PATH=$PATH:/usr/sbin:/sbin
+unset "${!OMNIRELAY_@}"
+packages=${PACKAGES:-$PWD/target/packages}
+arch=$(dpkg --print-architecture)
+root=${work:-}/root
+# The first process of a namespace gets only the signals that it handles.
+trap 'exit 130' INT TERM
+
+ok() { printf 'ok - %s\n' "$1"; }
+
+die() {
+    printf 'not ok - %s\n' "$1" >&2
+    exit 1
+}
+
+skip() {
+    printf 'SKIPPED: %s\n' "$1"
+    exit 77
+}
+
+# check WHAT COMMAND…: it succeeds.
+check() { says "$1" '' "${@:2}"; }
+
+# says WHAT PATTERN COMMAND…: it succeeds, and prints that.
+says() {
+    local said
+    { said=$("${@:3}" 2>&1) && grep -qE -- "$2" <<<"$said"; } || die "$1: $(tail -n 40 <<<"$said")"
+    ok "$1"
+}
+
+# silent WHAT COMMAND…: it succeeds, and prints nothing.
+silent() {
+    local said
+    { said=$("${@:2}" 2>&1) && [ -z "$said" ]; } || die "$1: $(tail -n 40 <<<"$said")"
+    ok "$1"
+}
+
+fails() { ! "$@"; }
+
+# soon COMMAND…: it succeeds within five minutes.
+soon() {
+    local end=$((SECONDS + 300))
+    until "$@"; do
+        [ "$SECONDS" -lt "$end" ] || return 1
+        sleep "${pause:-0.5}"
+    done
+}
+
+need() {
+    [ "$(dpkg-query -Wf '${db:Status-Status}\n' "$@" 2>/dev/null | grep -cx installed)" -ne $# ] || return 0
+    apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" >/dev/null
+}
+
+# make_packages OPTION…: in the checkout that is the current directory.
+make_packages() {
+    mvn -B -ntp -q -T 2 -Ppackages -Dmaven.test.skip=true -pl deploy/packages -am "$@" package
+}
+
+# From here on, `offline COMMAND…` runs in a network that has only a loopback, with every port free.
+private_network() {
+    touch "$work/network"
+    unshare --net="$work/network" ip link set lo up
+}
+
+offline() { nsenter --net="$work/network" "$@"; }
+
+# Makes $root the smallest Debian 12 with these packages; it is kept in .ci/target for the next time.
+debian_root() {
+    local kept=.ci/target/debian-12${1:+-$1}.tar
+    if [ ! -f "$kept" ]; then
+        mkdir -p .ci/target
+        mmdebstrap --quiet --variant=essential --include="passwd,libstdc++6${1:+,$1}" --dpkgopt=force-unsafe-io bookworm >"$kept.new"
+        mv "$kept.new" "$kept"
+    fi
+    mkdir "$root"
+    tar -xf "$kept" -C "$root"
+    echo '127.0.0.1 localhost' >"$root/etc/hosts"
+}
+
+# The same, ready for `inside`. As on a hardened host, nothing in its /tmp can be run.
+empty_root() {
+    debian_root ''
+    mount --bind "$root" "$root"
+    mount -o remount,bind,dev,exec "$root"
+    mount -t proc proc "$root/proc"
+    mount -t tmpfs -o noexec tmpfs "$root/tmp"
+    private_network
+    check 'the root has no Java' inside sh -c '! command -v java && [ ! -e /usr/lib/jvm ]'
+}
+
+# Runs a command in $root, as $user with the home directory $home, or else as root.
+inside() {
+    offline chroot --userspec="${user:-0:0}" "$root" env -i -C "${home:-/root}" HOME="${home:-/root}" PATH=/usr/sbin:/usr/bin "$@"
+}
+
+# The commands that follow these words in the README.
+readme() {
+    awk -v words="**$1**" 'index($0, words) == 1 { found = 1 } on && /^```/ { exit } on; found && /^```sh/ { on = 1 }' README.md | grep .
+}
+
+# The processes of this part's nodes.
+nodes() { grep -ls 'io[.]meshkit.server.RegistryServer' /proc/[0-9]*/cmdline | cut -d/ -f3 || true; }
+
+# So many nodes run. A JVM that refuses its cache says nothing, so the kernel is asked.
+nodes_use_cache() {
+    local pid count=0
+    for pid in $(nodes); do
+        grep -q '/server\.aot$' "/proc/$pid/maps" || die 'a node runs without its AOT cache'
+        ! grep -E ' /tmp/lib[^/]*\.so' "/proc/$pid/maps" || die 'a node has unpacked a native library'
+        count=$((count + 1))
+    done
+    check "nodes that run from the AOT cache: $1" test "$count" -eq "$1"
+}
+
+lines() { "$@" | wc -l; }
+
+imports() { says 'the sample is imported' '"created": ?1204' omnirelay mesh import "$1" --json; }
+
+has_sample() { says "$1" '^320$' lines omnirelay mesh shards list --namespace lakehouse.events -o name; }
+
+# What a registry with the sample is there for.
+exercise() {
+    local peer=eu-central-1-worker-015 plan
+    has_sample 'shards are listed'
+    says 'peers are listed over HTTP/3' gateway omnirelay mesh peers list --role gateway --limit 5 --transport http3
+    says 'clusters are listed over gRPC' lakehouse-us-east-1 omnirelay mesh clusters list --transport grpc
+    plan=$(omnirelay mesh shards rebalance plan lakehouse.events --move "events-0000=$peer" --approve --force --yes -o name)
+    check 'the rebalancer completes a plan' omnirelay mesh shards rebalance watch "$plan"
+    says 'its shard has moved' "ownerNodeId\": ?\"$peer" omnirelay mesh shards get lakehouse.events events-0000 --json
+    check 'configuration is patched' omnirelay mesh config patch mesh --patch '{"packages": true}' --ticket CHG-1
+    check 'the audit history is whole' omnirelay mesh audit verify
+    check 'the members agree' omnirelay quorum hash
+}
+
+# for_one_platform TREE ARCHITECTURE; leaves the names of all files, those in jars too, in $work/entries.
+for_one_platform() {
+    local machine=X86-64
+    [ "$2" = amd64 ] || machine=AArch64
+    find "$1" -name '*.jar' -exec unzip -Z1 {} \; -o -print >"$work/entries"
+    check 'no jar holds a native library' fails grep -E '^[^/].*\.so$|\.(dll|dylib|jnilib)$' "$work/entries"
+    find "$1" -name '*.so' -exec readelf --file-header {} + | grep Machine: >"$work/machines"
+    check "every native library is for $2" fails grep -v "$machine" "$work/machines"
+}
+
+# emulate TREE EMULATOR: puts it before the tree's Java, so that this machine's kernel need not be told of it.
+emulate() {
+    local program
+    for program in "$1"/runtime/{bin/java,lib/jspawnhelper}; do
+        mv "$program" "$program.real"
+        printf '#!/bin/sh\nexec %s "%s" "$@"\n' "$2" "$program.real" >"$program"
+        chmod +x "$program"
+    done
+}
+
+# A clone of the last commit. It outlives the part that has made it, for those that build in it.
+clone="$PWD/.ci/target/from git/meshkit-registry"
