@@ -39,7 +39,10 @@ public final class InformerBuilder<T extends Message> {
         if (!request.getField(watch).equals(WatchOptions.getDefaultInstance())) {
             throw new IllegalArgumentException("an informer says itself where its watch starts: leave out watch");
         }
-        this.request = request;
+        // The cache has the previous record.
+        this.request = request.toBuilder()
+                .setField(watch, WatchOptions.newBuilder().setOmitPrevious(true).build())
+                .build();
         this.settings = WatchSettings.DEFAULT.withNode(client.settings().node());
     }
 

@@ -111,6 +111,26 @@ class WatchTest extends WatchedNodes {
     }
 
     @Test
+    void watch_batches_areDeliveredOneByOne_andOnce() throws Exception {
+        Watch watch = client(node("node-1")).watch(PEERS, log);
+        log.await("SYNCED@0");
+
+        // More batches than are asked for ahead; each repeats the end of the one before.
+        for (int last = 3; last <= 90; last += 3) {
+            WatchResponse.Builder batch = FakeFeed.message(last, true).setChange(WatchChange.getDefaultInstance());
+            for (int revision = last - 3; revision < last; revision++) {
+                batch.getEarlierBuilder()
+                        .addMessages(FakeFeed.message(revision, true).setChange(WatchChange.getDefaultInstance()));
+            }
+            feed.send(batch.build());
+        }
+
+        log.await(l -> watch.resumeToken().equals("t90"));
+        assertThat(log.changes())
+                .isEqualTo(LongStream.rangeClosed(1, 90).boxed().toList());
+    }
+
+    @Test
     void watch_nodeThatWouldSkip_isRefused() throws Exception {
         FakeNode skipping = new FakeNode("node-1", tls);
         opened.add(skipping);

@@ -127,7 +127,10 @@ public final class MeshKitDriver implements Driver {
         CompletableFuture<AutoCloseable> opened = new CompletableFuture<>();
         WatchShardsRequest request = WatchShardsRequest.newBuilder()
                 .setNamespace(dataset.namespace())
-                .setWatch(WatchOptions.newBuilder().setStart(WatchStart.WATCH_START_NOW))
+                // The other systems' watches do not bring the former value either.
+                .setWatch(WatchOptions.newBuilder()
+                        .setStart(WatchStart.WATCH_START_NOW)
+                        .setOmitPrevious(true))
                 .build();
         Following following = new Following(onKey, opened);
         following.watch = client.watch(request, following);

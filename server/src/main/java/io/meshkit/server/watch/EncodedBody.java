@@ -1,6 +1,7 @@
 package io.meshkit.server.watch;
 
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import io.meshkit.v1.WatchResponse;
 import io.omnirelay.transport.EncodedMessage;
 import io.omnirelay.transport.json.ProtoJson;
@@ -41,8 +42,11 @@ final class EncodedBody {
 
     /** @param token empty: none */
     EncodedMessage withToken(String token) {
-        List<byte[]> parts = token.isEmpty() ? List.of(protobuf) : List.of(tokenField(token), protobuf);
-        return new EncodedMessage(parts, () -> List.of(JSON_HEAD, utf8(token), jsonTail()), token, eventName);
+        byte[] text = utf8(token);
+        List<byte[]> parts = token.isEmpty()
+                ? List.of(protobuf)
+                : List.of(fieldHead(WatchResponse.RESUME_TOKEN_FIELD_NUMBER, text.length), text, protobuf);
+        return new EncodedMessage(parts, () -> List.of(JSON_HEAD, text, jsonTail()), token, eventName);
     }
 
     private byte[] jsonTail() {
@@ -58,11 +62,13 @@ final class EncodedBody {
         return known;
     }
 
-    private static byte[] tokenField(String token) {
-        byte[] field = new byte[CodedOutputStream.computeStringSize(WatchResponse.RESUME_TOKEN_FIELD_NUMBER, token)];
+    /** What comes before so many bytes of a string or a message in that field. */
+    static byte[] fieldHead(int number, int bytes) {
+        byte[] field = new byte[CodedOutputStream.computeUInt32Size(number, bytes)];
         CodedOutputStream out = CodedOutputStream.newInstance(field);
         try {
-            out.writeString(WatchResponse.RESUME_TOKEN_FIELD_NUMBER, token);
+            out.writeTag(number, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(bytes);
         } catch (IOException e) {
             throw new UncheckedIOException("writing to an array of the right size", e);
         }

@@ -34,9 +34,10 @@ final class FeedItem {
     private final Set<String> topics;
     private final AtomicReferenceArray<@Nullable Shared> shared = new AtomicReferenceArray<>(SHARED_MAX);
     private final AtomicInteger sharedCount = new AtomicInteger();
-    private volatile @Nullable Body body;
+    /** Without and with the previous records. */
+    private final AtomicReferenceArray<@Nullable Body> bodies = new AtomicReferenceArray<>(2);
 
-    private record Shared(byte[] filter, EncodedMessage message) {}
+    private record Shared(byte[] filter, boolean withPrevious, EncodedMessage message) {}
 
     private record Body(List<WatchEventType> types, EncodedBody encoded) {}
 
@@ -59,14 +60,16 @@ final class FeedItem {
 
     /** The part of the revision that passes the filter, or null if nothing does. */
     @Nullable
-    EncodedMessage message(WatchFilter filter, byte[] filterHash, Tokens tokens) {
+    EncodedMessage message(WatchFilter filter, byte[] filterHash, Tokens tokens, boolean withPrevious) {
         if (!filter.mayConcern(topics)) {
             return null;
         }
         int known = Math.min(sharedCount.get(), SHARED_MAX);
         for (int i = 0; i < known; i++) {
             Shared candidate = shared.get(i);
-            if (candidate != null && Arrays.equals(candidate.filter(), filterHash)) {
+            if (candidate != null
+                    && candidate.withPrevious() == withPrevious
+                    && Arrays.equals(candidate.filter(), filterHash)) {
                 return candidate.message();
             }
         }
@@ -75,10 +78,11 @@ final class FeedItem {
             return null;
         }
         String token = tokens.seal(Purpose.RESUME, revision(), filterHash, NO_PLACE);
-        EncodedMessage message = (filter.isReplicated() ? replicated(types) : body(types)).withToken(token);
+        EncodedMessage message =
+                (filter.isReplicated() ? replicated(types) : body(types, withPrevious)).withToken(token);
         int slot = sharedCount.getAndUpdate(count -> Math.min(count + 1, SHARED_MAX));
         if (slot < SHARED_MAX) {
-            shared.set(slot, new Shared(filterHash, message));
+            shared.set(slot, new Shared(filterHash, withPrevious, message));
         }
         return message;
     }
@@ -94,29 +98,26 @@ final class FeedItem {
         return any ? types : null;
     }
 
-    private EncodedBody body(List<WatchEventType> types) {
-        Body known = body;
+    private EncodedBody body(List<WatchEventType> types, boolean withPrevious) {
+        int form = withPrevious ? 1 : 0;
+        Body known = bodies.get(form);
         if (known != null && known.types().equals(types)) {
             return known.encoded();
         }
-        EncodedBody encoded = EncodedBody.of(response(types), "change");
-        body = new Body(types, encoded);
+        EncodedBody encoded = EncodedBody.of(response(types, withPrevious), "change");
+        bodies.set(form, new Body(types, encoded));
         return encoded;
     }
 
     private EncodedBody replicated(List<WatchEventType> types) {
-        WatchResponse.Builder response = response(types).toBuilder();
-        WatchChange.Builder change = response.getChangeBuilder();
+        WatchResponse.Builder response = response(types, false).toBuilder();
         if (entry.hasOrigin()) {
-            change.setOrigin(entry.getOrigin());
+            response.getChangeBuilder().setOrigin(entry.getOrigin());
         }
-        change.getEventsBuilderList().stream()
-                .filter(WatchEvent.Builder::hasRecord)
-                .forEach(WatchEvent.Builder::clearPrevious);
         return EncodedBody.of(response.build(), "change");
     }
 
-    private WatchResponse response(List<WatchEventType> types) {
+    private WatchResponse response(List<WatchEventType> types, boolean withPrevious) {
         WatchChange.Builder change = WatchChange.newBuilder()
                 .setTime(entry.getTime())
                 .setActor(entry.getActor())
@@ -126,7 +127,7 @@ final class FeedItem {
                 .setRequestId(entry.getRequestId());
         for (int i = 0; i < types.size(); i++) {
             if (types.get(i) != WatchEventType.WATCH_EVENT_TYPE_UNSPECIFIED) {
-                change.addEvents(event(types.get(i), entry.getChanges(i), i));
+                change.addEvents(event(types.get(i), entry.getChanges(i), i, withPrevious));
             }
         }
         return WatchResponse.newBuilder()
@@ -135,7 +136,7 @@ final class FeedItem {
                 .build();
     }
 
-    private static WatchEvent event(WatchEventType type, RecordChange change, int position) {
+    private static WatchEvent event(WatchEventType type, RecordChange change, int position, boolean withPrevious) {
         WatchEvent.Builder event = WatchEvent.newBuilder()
                 .setType(type)
                 .setKind(change.getKind())
@@ -144,7 +145,7 @@ final class FeedItem {
         if (change.hasAfter()) {
             event.setRecord(change.getAfter());
         }
-        if (change.hasBefore()) {
+        if (change.hasBefore() && (withPrevious || !change.hasAfter())) {
             event.setPrevious(change.getBefore());
         }
         return event.build();

@@ -10,6 +10,9 @@ interface Sink {
 
     void send(EncodedMessage message);
 
+    /** Nothing more is to be sent for now. */
+    default void flush() {}
+
     /** Ends the stream normally. */
     void complete();
 

@@ -143,7 +143,7 @@ final class WatchStarts {
         if (filter.isReplicated()) {
             RegionStates.origin(view).ifPresent(opened.getOpenedBuilder()::setOrigin);
         }
-        WatchPlan plan = new WatchPlan(next, revision, withState, options.getUntilSynced());
+        WatchPlan plan = new WatchPlan(next, revision, withState, options);
         return new Found(new Begun(filter, tokens, plan, opened.build()), 0);
     }
 

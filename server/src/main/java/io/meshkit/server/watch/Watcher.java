@@ -15,7 +15,7 @@ import java.util.function.LongSupplier;
  * One watch: a filter, a position, and a receiver.
  *
  * <p>Either the hub's pump works on it or one reader of the store, never both ({@link Turn#READ}). It sends only while
- * the receiver is ready, and buffers nothing. Thread: any number.
+ * the receiver is ready, and keeps nothing from one turn to the next. Thread: any number.
  */
 final class Watcher {
     /** The most revisions checked in one turn, so that one watcher does not keep the pump from the others. */
@@ -31,6 +31,7 @@ final class Watcher {
     private final long target;
 
     private final boolean untilSynced;
+    private final boolean withPrevious;
     private final long bookmarkNanos;
     private final LongSupplier accessRevision;
 
@@ -67,9 +68,10 @@ final class Watcher {
         this.filter = filter;
         this.filterHash = filter.hash();
         this.tokens = tokens;
-        this.sink = sink;
+        this.sink = plan.options().getBatched() ? new BatchingSink(sink) : sink;
         this.target = plan.target();
-        this.untilSynced = plan.untilSynced();
+        this.untilSynced = plan.options().getUntilSynced();
+        this.withPrevious = !plan.options().getOmitPrevious();
         this.bookmarkNanos = bookmarkNanos;
         this.accessRevision = accessRevision;
         this.next = plan.next();
@@ -102,6 +104,7 @@ final class Watcher {
     /** Sends the first message. */
     synchronized void open(WatchResponse opened) {
         send(EncodedBody.of(opened, "opened").withToken(stateMissing ? "" : token(opened.getRevision())));
+        flush();
     }
 
     /** What remains to be done after a turn. */
@@ -133,6 +136,12 @@ final class Watcher {
             reading = true;
             return Turn.READ;
         }
+        Turn turn = follow(feed, newest, nowNanos, metrics);
+        flush();
+        return turn;
+    }
+
+    private Turn follow(Feed feed, long newest, long nowNanos, WatchMetrics metrics) {
         for (int i = 0; i < TURN && next <= newest; i++) {
             FeedItem item = feed.get(next);
             if (item == null) {
@@ -160,7 +169,7 @@ final class Watcher {
         if (item.revision() != next) {
             throw new IllegalStateException("revision " + item.revision() + " where " + next + " comes next");
         }
-        EncodedMessage message = item.message(filter, filterHash, tokens);
+        EncodedMessage message = item.message(filter, filterHash, tokens, withPrevious);
         if (message != null) {
             send(message);
             metrics.delivered(message.bytes());
@@ -201,6 +210,13 @@ final class Watcher {
     /** Called when the reader of the store is done: the pump may continue. */
     synchronized void endReading() {
         reading = false;
+        flush();
+    }
+
+    private void flush() {
+        if (!ended) {
+            sink.flush();
+        }
     }
 
     /** The caller has gone. */

@@ -7,10 +7,15 @@ import io.omnirelay.transport.EncodedMessage;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 /** A receiver that keeps what it gets, and takes more only while it is told to. */
 final class RecordingSink implements Sink {
     private final List<WatchResponse> received = new ArrayList<>();
+
+    /** As they came: a batch is one. */
+    final List<EncodedMessage> sent = new CopyOnWriteArrayList<>();
+
     volatile boolean ready = true;
     /** Messages that it takes. */
     volatile int limit = Integer.MAX_VALUE;
@@ -33,7 +38,10 @@ final class RecordingSink implements Sink {
         ByteArrayOutputStream whole = new ByteArrayOutputStream();
         message.protobuf().forEach(whole::writeBytes);
         try {
-            received.add(WatchResponse.parseFrom(whole.toByteArray()));
+            WatchResponse last = WatchResponse.parseFrom(whole.toByteArray());
+            received.addAll(last.getEarlier().getMessagesList());
+            received.add(last.toBuilder().clearEarlier().build());
+            sent.add(message);
         } catch (InvalidProtocolBufferException e) {
             throw new AssertionError(e);
         }

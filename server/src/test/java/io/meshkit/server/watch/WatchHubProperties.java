@@ -112,8 +112,11 @@ class WatchHubProperties {
         }
 
         Message request(WatchOptions options) {
+            boolean batched = (FILTERS.indexOf(filter) + earlier.size()) % 2 == 0;
             return filter.toBuilder()
-                    .setField(filter.getDescriptorForType().findFieldByName("watch"), options)
+                    .setField(
+                            filter.getDescriptorForType().findFieldByName("watch"),
+                            options.toBuilder().setBatched(batched).build())
                     .build();
         }
 

@@ -18,6 +18,8 @@ import io.meshkit.v1.WatchResponse;
 import io.omnirelay.transport.DowngradeHeader;
 import io.omnirelay.transport.NegotiatedTransport;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One connection of a watch. It asks for one message at a time, after the last one has been taken, and once the watch is
- * synced, when messages are single changes, for a few ahead: what a slow taker has not asked for waits in the transport's
+ * synced, when messages are small, for a few ahead: what a slow taker has not asked for waits in the transport's
  * window, then in the server, which holds a place and no messages.
  */
 final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResponse> {
@@ -42,6 +44,9 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
     private final ReadAhead readAhead = new ReadAhead();
     private final long startNanos = System.nanoTime();
     private final BlockingQueue<Arrival> arrived = new LinkedBlockingQueue<>();
+    /** The rest of the batch that was taken last. Thread: the taker's. */
+    private final Deque<WatchResponse> batch = new ArrayDeque<>();
+
     private volatile String encoding = NegotiatedTransport.Encoding.PROTOBUF.label();
     private @Nullable Route route;
     private @Nullable ClientCall<Q, WatchResponse> call;
@@ -81,16 +86,25 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
     /** Waits for the next message, or the end. @return null if the time was over first */
     @Nullable
     Arrival take(long nanos) throws InterruptedException {
-        return arrived.poll(nanos, TimeUnit.NANOSECONDS);
+        if (batch.isEmpty()) {
+            Arrival arrival = arrived.poll(nanos, TimeUnit.NANOSECONDS);
+            WatchResponse message = arrival == null ? null : arrival.message();
+            if (message == null || !message.hasEarlier()) {
+                return arrival;
+            }
+            batch.addAll(message.getEarlier().getMessagesList());
+            batch.add(message.toBuilder().clearEarlier().build());
+        }
+        return new Arrival(batch.remove(), null);
     }
 
     /**
      * A message has been dealt with: asks for more, perhaps later.
      *
-     * @param synced whether from now on messages are single changes; never taken back
+     * @param synced whether from now on messages are small; never taken back
      */
     synchronized void next(boolean synced) {
-        int more = readAhead.taken(synced);
+        int more = batch.isEmpty() ? readAhead.taken(synced) : 0;
         if (more > 0 && call != null && !cancelled) {
             call.request(more);
         }

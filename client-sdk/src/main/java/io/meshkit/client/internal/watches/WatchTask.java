@@ -234,8 +234,11 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
     /** False if there is no credential to connect with; {@link #credentialMissing} says why. */
     @SuppressWarnings("unchecked") // A builder of a message builds that message's type.
     private boolean connect(WatchStream<Q> connection) {
-        Q resumed =
-                (Q) request.toBuilder().setField(optionsField, course.begin()).build();
+        Q resumed = (Q) request.toBuilder()
+                .setField(
+                        optionsField,
+                        course.begin().toBuilder().setBatched(true).build())
+                .build();
         Metadata headers;
         try {
             headers = context.headers();

@@ -1,0 +1,96 @@
+package io.meshkit.server.watch;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.WatchBatch;
+import io.meshkit.v1.WatchResponse;
+import io.omnirelay.transport.EncodedMessage;
+import io.omnirelay.transport.json.ProtoJson;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Sends the messages of one turn as one: framing, encrypting and waking the receiver cost more than a change's bytes.
+ * Nothing waits for later changes, and the bytes stay shared with other watchers.
+ */
+final class BatchingSink implements Sink {
+    /** Also what a stream may hold beyond the point at which it is not ready. A larger message goes alone. */
+    static final int BYTES_MAX = 32 << 10;
+
+    private final Sink receiver;
+    private final List<EncodedMessage> waiting = new ArrayList<>();
+    private int waitingBytes;
+
+    BatchingSink(Sink receiver) {
+        this.receiver = receiver;
+    }
+
+    @Override
+    public boolean isReady() {
+        return receiver.isReady();
+    }
+
+    @Override
+    public void send(EncodedMessage message) {
+        if (waitingBytes + message.bytes() > BYTES_MAX) {
+            flush();
+        }
+        waiting.add(message);
+        waitingBytes += message.bytes();
+        if (waitingBytes >= BYTES_MAX) {
+            flush();
+        }
+    }
+
+    @Override
+    public void flush() {
+        if (!waiting.isEmpty()) {
+            EncodedMessage last = waiting.removeLast();
+            EncodedMessage all = waiting.isEmpty() ? last : withEarlier(last, waiting);
+            waiting.clear();
+            waitingBytes = 0;
+            receiver.send(all);
+        }
+    }
+
+    @Override
+    public void complete() {
+        flush();
+        receiver.complete();
+    }
+
+    @Override
+    public void fail(RegistryException error) {
+        flush();
+        receiver.fail(error);
+    }
+
+    @Override
+    public void revalidate() {
+        receiver.revalidate();
+    }
+
+    private static EncodedMessage withEarlier(EncodedMessage last, List<EncodedMessage> earlier) {
+        List<byte[]> parts = new ArrayList<>();
+        int bytes = 0;
+        for (EncodedMessage message : earlier) {
+            byte[] head = EncodedBody.fieldHead(WatchBatch.MESSAGES_FIELD_NUMBER, message.bytes());
+            parts.add(head);
+            parts.addAll(message.protobuf());
+            bytes += head.length + message.bytes();
+        }
+        parts.addFirst(EncodedBody.fieldHead(WatchResponse.EARLIER_FIELD_NUMBER, bytes));
+        parts.addAll(last.protobuf());
+        return new EncodedMessage(parts, () -> List.of(json(parts)), last.eventId(), last.eventName());
+    }
+
+    private static byte[] json(List<byte[]> parts) {
+        try {
+            return ProtoJson.print(WatchResponse.parseFrom(
+                    ByteString.copyFrom(parts.stream().map(ByteString::copyFrom).toList())));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("a batch is no message of a watch", e);
+        }
+    }
+}
