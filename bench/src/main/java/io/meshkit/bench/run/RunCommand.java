@@ -12,6 +12,7 @@ import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.run.quorum.RunningQuorum;
 import io.meshkit.bench.run.quorum.Site;
 import io.meshkit.bench.run.sidebyside.SideBySide;
+import io.meshkit.bench.run.sidebyside.Trickle;
 import io.meshkit.bench.systems.Contenders;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
@@ -65,10 +66,11 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "WORK",
             defaultValue = "put,read-linearizable,read-local,list,mixed",
-            description = "Any of put, read-linearizable, read-local, list (1,000 records in 2 pages), mixed (4 reads"
-                    + " to 1 put), watch (deliveries of puts to --watchers watches); with --systems also failover"
-                    + " (kill -9 of the leader to the next acknowledged put) and start (all processes, to the first"
-                    + " acknowledged put). Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Any of put, read-linearizable, read-local, list (1,000 records in 2 pages), mixed (4 reads"
+                            + " to 1 put), watch (deliveries of puts to --watchers watches); with --systems also failover"
+                            + " (kill -9 of the leader to the next acknowledged put), start (all processes, to the first"
+                            + " acknowledged put) and trickle (single puts at --rates, from a start on). Default: ${DEFAULT-VALUE}.")
     List<String> works = List.of();
 
     @Option(
@@ -101,6 +103,28 @@ public final class RunCommand implements Callable<Integer> {
             defaultValue = "100",
             description = "Watches of all keys in work watch. Default: ${DEFAULT-VALUE}.")
     int watchers;
+
+    @Option(
+            names = "--rates",
+            split = ",",
+            paramLabel = "N",
+            defaultValue = "1,10,50",
+            description = "Puts per second in work trickle; the nodes start anew for each. Default: ${DEFAULT-VALUE}.")
+    List<Integer> rates = List.of();
+
+    @Option(
+            names = "--windows",
+            paramLabel = "N",
+            defaultValue = "5",
+            description = "Successive measurements at each rate of work trickle. Default: ${DEFAULT-VALUE}.")
+    int windows;
+
+    @Option(
+            names = "--window",
+            paramLabel = "TIME",
+            defaultValue = "1m",
+            description = "Length of each. Default: ${DEFAULT-VALUE}.")
+    String window = "";
 
     @Option(
             names = "--systems",
@@ -153,6 +177,7 @@ public final class RunCommand implements Callable<Integer> {
         answer.println("Everything: " + file + ", " + out.resolve(REPORT));
         answer.flush();
         boolean failed = results.summaries().stream().anyMatch(summary -> !(summary.perSecond() > 0))
+                || results.trickles().stream().anyMatch(each -> each.tally().operations() == 0)
                 || results.times().values().stream().anyMatch(times -> !Double.isFinite(Median.of(times)));
         return failed ? ErrorCode.INTERNAL.exitCode() : 0;
     }
@@ -161,8 +186,15 @@ public final class RunCommand implements Callable<Integer> {
         List<Contenders> wanted = options.parseAll("--systems", systems, Contenders::of);
         options.parseAll("--transports", transports, TransportMode::parse);
         options.requireRange("--base-port", basePort, 65_000);
+        rates.forEach(rate -> options.requireRange("--rates", rate, 1_000));
+        options.requireRange("--windows", windows, 1_000);
+        Duration length = options.duration("--window", window);
+        if (length.toSeconds() < 1) {
+            throw options.invalid("--window", window + " is too short: at least 1s");
+        }
         return new SideBySide(
                 plan,
+                new Trickle(rates, windows, length),
                 dataset,
                 wanted,
                 transports,
@@ -195,13 +227,9 @@ public final class RunCommand implements Callable<Integer> {
     private Plan plan(OptionValues options) {
         List<Work> wanted = options.parseAll("--work", works, Work::of);
         if (systems.isEmpty()) {
-            wanted.stream()
-                    .filter(work -> work.kind() == Work.Kind.TIME)
-                    .findFirst()
-                    .ifPresent(work -> {
-                        throw options.invalid(
-                                "--work", work.label() + " kills and starts nodes: it needs --systems meshkit");
-                    });
+            wanted.stream().filter(work -> work.kind().restarts()).findFirst().ifPresent(work -> {
+                throw options.invalid("--work", work.label() + " kills and starts nodes: it needs --systems meshkit");
+            });
         }
         outstanding.forEach(load -> options.requireRange("--outstanding", load, OUTSTANDING_MAX));
         options.requireRange("--rounds", repeated.rounds, 1_000);

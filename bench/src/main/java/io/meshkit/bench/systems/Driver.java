@@ -84,7 +84,8 @@ public interface Driver extends AutoCloseable {
                 sequence -> sequence % (MIXED_READS_PER_PUT + 1) == 0
                         ? put(anyKey(), stamps.next())
                         : readLinearizable(anyKey());
-            case WATCH, FAILOVER, START -> throw new IllegalArgumentException(work + " is no loop of operations");
+            case WATCH, FAILOVER, START, TRICKLE ->
+                throw new IllegalArgumentException(work + " is no loop of operations");
         };
     }
 

@@ -114,7 +114,7 @@ final class MeshKitQuorum implements Contender {
     @Override
     public String description() {
         return "MeshKit Registry on Java " + Runtime.version().feature()
-                + "; its SDK; TLS, bearer token, authorization";
+                + "; its SDK; TLS, client certificate, authorization";
     }
 
     @Override

@@ -20,7 +20,9 @@ public enum Work {
     /** From kill -9 of the leader to the next acknowledged put. */
     FAILOVER("failover", Kind.TIME),
     /** From the start of all processes, with their data in place, to the first acknowledged put. */
-    START("start", Kind.TIME);
+    START("start", Kind.TIME),
+    /** Single puts at a low, steady rate, from the start of all processes on. */
+    TRICKLE("trickle", Kind.TRICKLE);
 
     /** How a work is measured. */
     public enum Kind {
@@ -29,7 +31,14 @@ public enum Work {
         /** A closed loop of puts, at each load, and the watches' deliveries. */
         WATCH,
         /** One duration per round. */
-        TIME
+        TIME,
+        /** Successive windows after a start, at each rate. */
+        TRICKLE;
+
+        /** Whether it ends and starts the system's processes. */
+        public boolean restarts() {
+            return this == TIME || this == TRICKLE;
+        }
     }
 
     private final String label;

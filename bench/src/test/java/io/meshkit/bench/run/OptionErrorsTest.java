@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meshkit.api.ErrorCode;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -52,6 +54,15 @@ class OptionErrorsTest {
     void run_warmupRounds_belowNone() {
         assertThat(refusal(new RunCommand(), "--warmup-rounds", "-1"))
                 .contains("--warmup-rounds: -1 is not within 0 and 1000");
+    }
+
+    @Test
+    void run_trickle_needsSystemsARateAndTime(@TempDir Path out) {
+        assertThat(refusal(new RunCommand(), "--work=trickle")).contains("it needs --systems meshkit");
+        assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--rates=0", "--out=" + out))
+                .contains("--rates: 0 is not within");
+        assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--window=5ms", "--out=" + out))
+                .contains("at least 1s");
     }
 
     @Test

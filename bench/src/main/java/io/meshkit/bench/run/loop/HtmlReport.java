@@ -68,6 +68,7 @@ public final class HtmlReport {
                         .append(escape(description))
                         .append("</p>"));
         times();
+        trickles();
         Set<Work> works = new LinkedHashSet<>();
         results.summaries().forEach(summary -> works.add(summary.cell().work()));
         works.forEach(this::work);
@@ -152,6 +153,17 @@ public final class HtmlReport {
                         key.work().label(),
                         format("%,.0f", Median.of(each)),
                         each.stream().map(ms -> format("%,.0f", ms)).toList().toString()));
+        page.append("</table>");
+    }
+
+    private void trickles() {
+        if (results.trickles().isEmpty()) {
+            return;
+        }
+        page.append("<h2>From a start on</h2>");
+        line("Single puts at a steady rate. CPU is all that the nodes have spent, also on compiling and when idle.");
+        row("th", TrickleWindow.HEADINGS.toArray(String[]::new));
+        results.trickles().forEach(window -> row("td", window.cells().toArray(String[]::new)));
         page.append("</table>");
     }
 

@@ -31,7 +31,7 @@ public record Plan(
     List<Cell> cells() {
         List<Cell> cells = new ArrayList<>();
         for (Work work : works) {
-            if (work.kind() == Work.Kind.TIME) {
+            if (work.kind().restarts()) {
                 continue;
             }
             for (int load : outstanding) {

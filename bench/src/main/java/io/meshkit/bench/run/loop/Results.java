@@ -33,6 +33,7 @@ public final class Results {
     private final Map<Key, List<Sample>> samples = new LinkedHashMap<>();
     private final Map<TimeKey, List<Double>> times = new LinkedHashMap<>();
     private final List<Sample> warmups = new ArrayList<>();
+    private final List<TrickleWindow> trickles = new ArrayList<>();
 
     private record Key(String system, Plan.Cell cell) {}
 
@@ -49,6 +50,14 @@ public final class Results {
     void add(Sample sample) {
         samples.computeIfAbsent(new Key(sample.system(), sample.cell()), any -> new ArrayList<>())
                 .add(sample);
+    }
+
+    public void add(TrickleWindow window) {
+        trickles.add(window);
+    }
+
+    public List<TrickleWindow> trickles() {
+        return trickles;
     }
 
     /** Keeps what was measured while everything was getting warm: it is in the file, and in no other figure. */
@@ -124,6 +133,9 @@ public final class Results {
         JsonArray warm = new JsonArray();
         warmups.forEach(sample -> warm.add(warmupJson(sample)));
         root.add("warmups", warm);
+        root.add(
+                "trickles",
+                GSON.toJsonTree(trickles.stream().map(TrickleWindow::toJson).toList()));
         return GSON.toJson(root) + "\n";
     }
 

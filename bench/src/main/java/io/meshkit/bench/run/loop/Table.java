@@ -48,6 +48,11 @@ public final class Table {
                         each.stream()
                                 .map(ms -> String.format(Locale.ROOT, "%,.0f", ms))
                                 .toList())));
+        if (!results.trickles().isEmpty()) {
+            lines.add("");
+            lines.add(TrickleWindow.line(TrickleWindow.HEADINGS));
+            results.trickles().forEach(window -> lines.add(TrickleWindow.line(window.cells())));
+        }
         lines.add("");
         int warmups = results.plan().warmupRounds();
         lines.add("Medians over the rounds"

@@ -4,6 +4,7 @@ import io.meshkit.bench.run.loop.Line;
 import io.meshkit.bench.run.loop.Plan;
 import io.meshkit.bench.run.loop.Results;
 import io.meshkit.bench.run.loop.Runner;
+import io.meshkit.bench.run.loop.TrickleWindow;
 import io.meshkit.bench.run.quorum.DiskFloor;
 import io.meshkit.bench.run.quorum.LocalNodes;
 import io.meshkit.bench.run.quorum.Machine;
@@ -24,6 +25,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +34,7 @@ public final class SideBySide {
     private static final int PORTS_PER_SYSTEM = 100;
 
     private final Plan plan;
+    private final Trickle trickle;
     private final Dataset dataset;
     private final List<Contenders> wanted;
     private final List<String> transports;
@@ -45,6 +48,7 @@ public final class SideBySide {
      */
     public SideBySide(
             Plan plan,
+            Trickle trickle,
             Dataset dataset,
             List<Contenders> wanted,
             List<String> transports,
@@ -52,6 +56,7 @@ public final class SideBySide {
             int basePort,
             Progress progress) {
         this.plan = plan;
+        this.trickle = trickle;
         this.dataset = dataset;
         this.wanted = List.copyOf(wanted);
         this.transports = List.copyOf(transports);
@@ -74,6 +79,11 @@ public final class SideBySide {
             }
             Results results = new Results(plan, Machine.current("", List.of()), DiskFloor.probe(data), Instant.now());
             measure(systems, results, file);
+            if (plan.works().contains(Work.TRICKLE) && !systems.isEmpty()) {
+                for (int rate : trickle.rates()) {
+                    trickle(systems, rate, results, file);
+                }
+            }
             return results;
         } finally {
             for (Contender system : systems.values()) {
@@ -102,7 +112,7 @@ public final class SideBySide {
                 progress.say("%s: starting", system.getKey().label());
                 system.getValue().start();
                 timings.awaitServing(system.getValue());
-                for (Line line : linesOf(system.getKey(), system.getValue())) {
+                for (Line line : linesOf(system.getKey(), system.getValue(), transports)) {
                     lines.add(line);
                     results.describe(line.name(), system.getValue().description());
                 }
@@ -125,11 +135,38 @@ public final class SideBySide {
         }
     }
 
+    private void trickle(Map<Contenders, Contender> systems, int rate, Results results, Path file)
+            throws IOException, InterruptedException {
+        List<Line> lines = new ArrayList<>();
+        try {
+            // The registry last, so that it has no time to get warm while the others start.
+            for (Map.Entry<Contenders, Contender> system :
+                    new TreeMap<>(systems).reversed().entrySet()) {
+                progress.say(
+                        "%s: starting anew for %d puts per second",
+                        system.getKey().label(), rate);
+                system.getValue().stop();
+                system.getValue().start();
+                new Timings(dataset).awaitServing(system.getValue());
+                lines.addAll(0, linesOf(system.getKey(), system.getValue(), transports.subList(0, 1)));
+            }
+            for (int number = 1; number <= trickle.windows(); number++) {
+                for (TrickleWindow window : trickle.measure(lines, rate, number)) {
+                    results.add(window);
+                    progress.say("%s", TrickleWindow.line(window.cells()));
+                }
+                Files.writeString(file, results.toJson());
+            }
+        } finally {
+            lines.forEach(line -> line.driver().close());
+        }
+    }
+
     /**
      * Those of other systems are bound to the leader, which answers at its quickest; the registry's client finds its
      * way by itself.
      */
-    private List<Line> linesOf(Contenders which, Contender system) throws IOException {
+    private List<Line> linesOf(Contenders which, Contender system, List<String> ways) throws IOException {
         LocalNodes nodes = new LocalNodes(
                 data,
                 system.members().stream()
@@ -138,7 +175,7 @@ public final class SideBySide {
                 ProcFiles.ofThisMachine());
         List<Line> lines = new ArrayList<>();
         if (which == Contenders.MESHKIT) {
-            for (String transport : transports) {
+            for (String transport : ways) {
                 Driver driver = system.open(dataset, transport, system.nodes());
                 lines.add(new Line(which.label() + "/" + transport, driver, nodes, lines.isEmpty()));
             }

@@ -34,6 +34,22 @@ class ResultsTest {
             PLAN, MACHINE, new DiskFloor(Path.of("data"), 1000, 0.1, 0.5), Instant.parse("2026-01-01T00:00:00Z"));
 
     @Test
+    void trickle_isInTheFileTheTableAndThePage() {
+        Tally tally =
+                sample(PUT_64, 1, 100, 2_000_000, Map.of("OVERLOADED", 2L)).tally();
+        results.add(new TrickleWindow("etcd", 10, Duration.ofMinutes(2), tally, tally.operations() * 7_000_000));
+
+        JsonObject window = JsonParser.parseString(results.toJson())
+                .getAsJsonObject()
+                .getAsJsonArray("trickles")
+                .get(0)
+                .getAsJsonObject();
+        assertThat(window.get("serverCpuMicrosPerOperation").getAsDouble()).isEqualTo(7_000);
+        assertThat(Table.of(results)).containsPattern("etcd +10 +120 +2.00 +2.00 +7.00  OVERLOADED=2");
+        assertThat(HtmlReport.of(results)).contains("<td>etcd</td><td>10</td><td>120</td><td>2.00</td>");
+    }
+
+    @Test
     void toJson_hasPlanMachineDiskAndEveryRound() {
         results.add(sample(PUT_64, 1, 100, 2_000_000, Map.of()));
         results.add(sample(LIST_1, 1, 10, 5_000_000, Map.of()));
@@ -44,7 +60,16 @@ class ResultsTest {
 
         assertThat(json.keySet())
                 .containsExactly(
-                        "format", "startedAt", "plan", "machine", "disk", "cells", "systems", "times", "warmups");
+                        "format",
+                        "startedAt",
+                        "plan",
+                        "machine",
+                        "disk",
+                        "cells",
+                        "systems",
+                        "times",
+                        "warmups",
+                        "trickles");
         assertThat(json.get("format").getAsString()).isEqualTo("meshkit.bench/1");
         assertThat(json.getAsJsonObject("plan").get("durationMs").getAsLong()).isEqualTo(10_000);
         assertThat(json.getAsJsonObject("disk").get("p99Ms").getAsDouble()).isEqualTo(0.5);

@@ -1,0 +1,49 @@
+package io.meshkit.bench.run.loop;
+
+import io.meshkit.bench.systems.AsyncOperation;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.HdrHistogram.Recorder;
+
+/**
+ * Starts operations at a steady rate, whether or not the earlier ones have ended: a stall counts against all that
+ * arrive during it, as it does for callers who know nothing of each other.
+ */
+public final class SteadyLoop {
+    private static final long DRAIN_SECONDS = 15;
+
+    private SteadyLoop() {}
+
+    /** Returns when the time is over and the operations have ended. */
+    public static Tally run(AsyncOperation operation, int perSecond, Duration length) throws InterruptedException {
+        Recorder latency = new Recorder(3);
+        Map<String, Long> errors = new ConcurrentHashMap<>();
+        LongAdder retries = new LongAdder();
+        int count = Math.toIntExact(Math.max(1, length.toMillis() * perSecond / 1000));
+        CountDownLatch open = new CountDownLatch(count);
+        long fromNanos = System.nanoTime();
+        for (int i = 1; i <= count; i++) {
+            long startedNanos = System.nanoTime();
+            var unused = operation.start(i).whenComplete((retried, failure) -> {
+                if (failure == null) {
+                    latency.recordValue(System.nanoTime() - startedNanos);
+                    retries.add(retried);
+                } else {
+                    errors.merge(ClosedLoop.codeOf(failure), 1L, Long::sum);
+                }
+                open.countDown();
+            });
+            TimeUnit.NANOSECONDS.sleep(fromNanos + length.toNanos() / count * i - System.nanoTime());
+        }
+        if (!open.await(DRAIN_SECONDS, TimeUnit.SECONDS)) {
+            errors.put(ClosedLoop.STALLED, open.getCount());
+        }
+        return new Tally(
+                latency.getIntervalHistogram(), System.nanoTime() - fromNanos, retries.sum(), new TreeMap<>(errors));
+    }
+}
