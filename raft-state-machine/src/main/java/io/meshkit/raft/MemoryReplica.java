@@ -72,7 +72,8 @@ public final class MemoryReplica implements Replica {
         this.term = last.term() + 1;
         this.progress = new Progress(last, state.revision(store), executor);
         this.proposer = new Proposer(new Log(), limits, wallClockMs, System::nanoTime, executor);
-        this.sweeper = new Sweeper("sweeper-" + self.id(), System::nanoTime, List.of(proposer::sweep, progress::sweep));
+        this.sweeper = new Sweeper(
+                "sweeper-" + self.id(), System::nanoTime, () -> false, List.of(proposer::sweep, progress::sweep));
     }
 
     /** An entry is committed as soon as it is appended. */

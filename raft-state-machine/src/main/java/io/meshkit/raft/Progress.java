@@ -3,6 +3,7 @@ package io.meshkit.raft;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.LogPosition;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.AuditEntry;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,7 @@ public final class Progress {
     private final IndexWaiters revisions;
     private volatile LogPosition applied;
     private volatile LogPosition snapshot;
+    private volatile int featureLevel = FeatureLevel.FIRST;
 
     public Progress(LogPosition applied, long revision, Executor executor) {
         this.applied = applied;
@@ -41,6 +43,11 @@ public final class Progress {
     /** The position up to which a restart need not replay the log. */
     public LogPosition snapshot() {
         return snapshot;
+    }
+
+    /** That of the last entry applied by this process. The state's is at least as high: levels never go back. */
+    public int featureLevel() {
+        return featureLevel;
     }
 
     /** As {@link Replica#awaitApplied}. */
@@ -76,6 +83,7 @@ public final class Progress {
 
     /** As {@link #publish(long)}, for an entry that may have changed the state. */
     public void publish(Applied result) {
+        featureLevel = result.featureLevel();
         List<AuditEntry> entries = result.entries();
         if (entries.isEmpty()) {
             publish();

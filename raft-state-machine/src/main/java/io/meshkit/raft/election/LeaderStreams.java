@@ -27,7 +27,7 @@ public final class LeaderStreams {
     }
 
     /** Whether the member has an open stream to this one that has carried an append. */
-    synchronized boolean isOpen(NodeId member) {
+    public synchronized boolean isOpen(NodeId member) {
         return open.containsKey(member);
     }
 

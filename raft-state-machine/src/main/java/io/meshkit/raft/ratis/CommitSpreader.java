@@ -52,6 +52,8 @@ final class CommitSpreader {
         long committed = log.getLastCommittedIndex();
         @Nullable TermIndex last = log.getLastEntryTermIndex();
         if (last != null && last.getIndex() > committed) {
+            // An appender misses a signal that comes just before it sleeps, and would wait for the next heartbeat.
+            appenders.forEach(LogAppender::notifyLogAppender);
             return;
         }
         for (LogAppender appender : appenders) {

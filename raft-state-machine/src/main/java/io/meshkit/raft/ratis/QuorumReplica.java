@@ -90,6 +90,8 @@ public final class QuorumReplica implements RatisReplica {
         this.sweeper = new Sweeper(
                 "raft-sweeper-" + config.self(),
                 System::nanoTime,
+                // A follower that hears its leader has no commit index to spread, and no election to hasten.
+                () -> leadership.leader().filter(core.leaderStreams()::isOpen).isPresent(),
                 List.of(
                         proposer::sweep,
                         barrier::sweep,
@@ -202,6 +204,9 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public Optional<ErrorDetail> tooEarly(Command command) {
+        if (core.progress().featureLevel() == FeatureLevel.NEWEST) {
+            return Optional.empty();
+        }
         int needed = parts.state().neededLevel(command);
         // Called for every command; few need to read the state.
         return needed == FeatureLevel.FIRST ? Optional.empty() : Commands.tooEarly(command, needed, featureLevel());

@@ -113,6 +113,9 @@ final class RatisSettings {
         // member.
         long retryMs = Math.max(1, config.timeouts().electionMin().toMillis() / 2);
         RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, "1ms,3, " + retryMs + "ms,1000000000");
+        // By default appends are a millisecond apart, to gather entries; the proposer has gathered the commands
+        // already.
+        RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // We transfer snapshots ourselves, as checkpoints of the live store.
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
     }

@@ -18,7 +18,7 @@ import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ratis's gRPC transport with two changes: its log appenders are registered with a {@link CommitSpreader}, and TLS
+ * Ratis's gRPC transport with two changes: its appenders are lean ones, known to a {@link CommitSpreader}, and TLS
  * sessions are not resumed, because a resumed session would skip the check of the certificate. Ratis creates an
  * instance by class name; the objects of one replica are passed in the parameters.
  */
@@ -72,7 +72,7 @@ public final class ReplicaRpcType implements RpcType {
 
         @Override
         public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-            LogAppender appender = super.newLogAppender(server, state, follower);
+            LogAppender appender = new LeanAppender(server, state, follower);
             spreader.add(appender);
             return appender;
         }
