@@ -9,6 +9,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.handler.codec.http3.DefaultHttp3SettingsFrame;
 import io.netty.handler.codec.http3.Http3;
 import io.netty.handler.codec.http3.Http3ErrorCode;
@@ -17,6 +19,7 @@ import io.netty.handler.codec.http3.Http3ServerConnectionHandler;
 import io.netty.handler.codec.http3.Http3Settings;
 import io.netty.handler.codec.quic.Quic;
 import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicChannelOption;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicStreamChannel;
 import io.omnirelay.transport.BindFailedException;
@@ -87,12 +90,20 @@ public final class Http3Listener {
             RequestStreams streams)
             throws BindFailedException {
         Http3Listener listener = new Http3Listener(limits, options, events, streams);
+        SegmentedWrites writes =
+                new SegmentedWrites(Epoll.isAvailable() && EpollDatagramChannel.isSegmentedDatagramPacketSupported());
+        ChannelHandler codec = listener.codec(tls, writes);
         ChannelFuture bound = new Bootstrap()
                 .group(loops.workers())
                 .channel(loops.datagramType())
                 .option(ChannelOption.SO_RCVBUF, SOCKET_BUFFER_BYTES)
                 .option(ChannelOption.SO_SNDBUF, SOCKET_BUFFER_BYTES)
-                .handler(listener.codec(tls))
+                .handler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel socket) {
+                        socket.pipeline().addLast(writes, codec);
+                    }
+                })
                 .bind(host, port)
                 .awaitUninterruptibly();
         Throwable failure = bound.cause();
@@ -103,8 +114,9 @@ public final class Http3Listener {
         return listener;
     }
 
-    private ChannelHandler codec(Supplier<QuicSslContext> tls) {
+    private ChannelHandler codec(Supplier<QuicSslContext> tls, SegmentedWrites writes) {
         return Http3.newQuicServerCodecBuilder()
+                .option(QuicChannelOption.SEGMENTED_DATAGRAM_PACKET_ALLOCATOR, writes)
                 .sslEngineProvider(channel -> tls.get().newEngine(channel.alloc()))
                 .tokenHandler(new RetryTokens(
                         Duration.ofSeconds(options.retryTokenSeconds()), () -> System.currentTimeMillis() / 1000))
