@@ -1,7 +1,13 @@
 package io.omnirelay.transport;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.WireFormat;
+import java.io.IOException;
 
 /**
  * Answers that a service gives half encoded: fields of theirs, as bytes, among those that the message does not know.
@@ -9,6 +15,30 @@ import com.google.protobuf.Message;
  */
 public final class WireForm {
     private WireForm() {}
+
+    /** Reads an answer, but leaves the record with which it begins as it is encoded. */
+    public static Message half(Message prototype, ByteString encoded) throws IOException {
+        CodedInputStream in = encoded.newCodedInput();
+        in.enableAliasing(true);
+        FieldDescriptor first =
+                prototype.getDescriptorForType().findFieldByNumber(WireFormat.getTagFieldNumber(in.readTag()));
+        if (first == null
+                || first.isRepeated()
+                || first.getJavaType() != FieldDescriptor.JavaType.MESSAGE
+                || first.getMessageType().findFieldByName("meta") == null) {
+            return prototype.getParserForType().parseFrom(encoded);
+        }
+        UnknownFieldSet.Field record = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(in.readBytes())
+                .build();
+        return prototype
+                .newBuilderForType()
+                .setUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(first.getNumber(), record)
+                        .build())
+                .mergeFrom(in)
+                .build();
+    }
 
     /**
      * The message with every field where it belongs; the same one if it is so already.

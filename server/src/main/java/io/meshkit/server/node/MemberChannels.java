@@ -84,6 +84,7 @@ public final class MemberChannels implements AutoCloseable {
                 .executor(executor)
                 .intercept(silence)
                 .idleTimeout(30, TimeUnit.DAYS)
+                .flowControlWindow(NodeService.WINDOW_BYTES)
                 .maxInboundMessageSize(NodeService.MESSAGE_BYTES_MAX)
                 .disableRetry()
                 .build();

@@ -54,6 +54,7 @@ public final class NodeServer implements AutoCloseable {
                 .executor(executor)
                 .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)
                 .permitKeepAliveWithoutCalls(true)
+                .flowControlWindow(NodeService.WINDOW_BYTES)
                 .maxInboundMessageSize(NodeService.MESSAGE_BYTES_MAX)
                 .addService(new NodeService(replica, leadership, status, checkpoints, log));
         more.forEach(builder::addService);

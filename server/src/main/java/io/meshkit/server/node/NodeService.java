@@ -43,6 +43,9 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     /** Larger than the largest command that the configuration allows. */
     static final int MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 
+    /** As large as gRPC would make it; tuning it would cost a ping for most calls. */
+    static final int WINDOW_BYTES = 8 << 20;
+
     private static final long TIMEOUT_MS = 10_000;
 
     private final Replica replica;

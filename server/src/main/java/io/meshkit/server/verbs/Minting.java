@@ -38,6 +38,12 @@ public final class Minting {
      * @param completion adds what only the caller may see to the answer
      */
     public record Minted(Message request, UnaryOperator<Message> completion) {
+        private static final UnaryOperator<Message> AS_IT_IS = response -> response;
+
+        boolean needsCompletion() {
+            return !completion.equals(AS_IT_IS);
+        }
+
         Message complete(Message response) {
             return completion.apply(response);
         }
@@ -49,7 +55,7 @@ public final class Minting {
             return token(issue);
         }
         Minter minter = more.get(request.getDescriptorForType().getFullName());
-        return minter == null ? new Minted(request, UnaryOperator.identity()) : minter.mint(request, principal);
+        return minter == null ? new Minted(request, Minted.AS_IT_IS) : minter.mint(request, principal);
     }
 
     private Minted token(IssueTokenRequest request) {

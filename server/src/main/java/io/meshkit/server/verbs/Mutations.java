@@ -1,6 +1,5 @@
 package io.meshkit.server.verbs;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -16,6 +15,8 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.MutationResult;
+import io.omnirelay.transport.WireForm;
+import java.io.IOException;
 import java.util.function.Supplier;
 
 /**
@@ -60,7 +61,10 @@ public final class Mutations {
         this.denials = denials;
     }
 
-    /** @throws RegistryException if the mutation was rejected, or there is no answer */
+    /**
+     * @return perhaps in {@link WireForm}
+     * @throws RegistryException if the mutation was rejected, or there is no answer
+     */
     Message handle(Verb verb, Message request, Principal principal, Deadline deadline) {
         Minting.Minted minted = minting.mint(request, principal);
         Command command = command(minted.request(), principal);
@@ -79,9 +83,12 @@ public final class Mutations {
             throw new RegistryException(outcome.getRejection());
         }
         try {
+            if (!minted.needsCompletion()) {
+                return WireForm.half(verb.responsePrototype(), outcome.getResponse());
+            }
             Message response = verb.responsePrototype().getParserForType().parseFrom(outcome.getResponse());
             return isAskedFor(response) ? response : minted.complete(response);
-        } catch (InvalidProtocolBufferException e) {
+        } catch (IOException e) {
             throw new IllegalStateException("the outcome of " + verb.name() + " is no " + verb.responseName(), e);
         }
     }

@@ -24,6 +24,7 @@ import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.omnirelay.transport.WireForm;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Map;
@@ -65,7 +66,7 @@ class MutationsTest {
     }
 
     private PeerMutationResponse register(RegisterPeerRequest request) {
-        return (PeerMutationResponse) mutations.handle(verb, request, TESTER, Deadline.inMs(5_000));
+        return (PeerMutationResponse) WireForm.whole(mutations.handle(verb, request, TESTER, Deadline.inMs(5_000)));
     }
 
     private Future<PeerMutationResponse> registerAsync(String id) {

@@ -71,6 +71,8 @@ public final class GrpcListener {
                     channel.pipeline().addLast(connections, handshakes);
                     return channel;
                 })
+                // A fixed window: to tune it, gRPC sends a ping after nearly every message of a quiet connection.
+                .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(limits.requestBodyBytesMax())
                 .maxInboundMetadataSize(limits.headerBytesMax())
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())

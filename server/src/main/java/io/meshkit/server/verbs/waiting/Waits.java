@@ -27,11 +27,14 @@ public final class Waits {
         Context.CancellationListener listener = cancelled -> waiter.cancel(false);
         context.addListener(listener, Runnable::run);
         try {
-            return waiter.get(Math.max(1, deadline.remainingMs()), TimeUnit.MILLISECONDS);
+            // A second timer for the same moment would wake the scheduler's thread twice for each call.
+            return endsBy(context, deadline)
+                    ? waiter.get()
+                    : waiter.get(Math.max(1, deadline.remainingMs()), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw timeRanOut("no answer within the deadline");
         } catch (CancellationException e) {
-            throw timeRanOut("the caller has gone");
+            throw timeRanOut(deadline.passed() ? "no answer within the deadline" : "the caller has gone");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw timeRanOut("the node is shutting down");
@@ -65,6 +68,12 @@ public final class Waits {
             return known;
         }
         return RegistryException.of(ErrorCode.INTERNAL, "The request failed unexpectedly", "See the node's log", cause);
+    }
+
+    /** Whether the call's own deadline cancels the context no later than that, to the millisecond. */
+    private static boolean endsBy(Context context, Deadline deadline) {
+        io.grpc.Deadline callers = context.getDeadline();
+        return callers != null && deadline.remainingMs() >= callers.timeRemaining(TimeUnit.MILLISECONDS);
     }
 
     private static RegistryException timeRanOut(String message) {
