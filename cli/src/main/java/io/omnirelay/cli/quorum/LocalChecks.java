@@ -174,7 +174,7 @@ final class LocalChecks {
     }
 
     private static long heap(Local node) {
-        List<String> flags = new ArrayList<>(NodeProcess.FLAGS);
+        List<String> flags = new ArrayList<>(NodeFlags.EVERYWHERE);
         if (node.process() != null) {
             flags.addAll(NodeProcess.arguments(node.process()));
         }

@@ -29,10 +29,6 @@ final class NodeProcess {
     /** Environment variable with extra JVM flags, split at blanks. */
     static final String OPTIONS_VARIABLE = "OMNIRELAY_SERVER_JAVA_OPTS";
 
-    /** See docs/performance.md. */
-    static final List<String> FLAGS =
-            List.of("-Xms128m", "-Xmx1g", "-XX:+UseCompactObjectHeaders", "-XX:+ExitOnOutOfMemoryError");
-
     private static final String CONFIG = "--config";
 
     private final Layout layout;
@@ -131,8 +127,10 @@ final class NodeProcess {
         if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
             command.add("/usr/bin/setsid");
         }
-        List<String> flags = new ArrayList<>(FLAGS);
-        installation.aotCache(Installation.SERVER).ifPresent(cache -> flags.addAll(cache.flags(environment)));
+        List<String> flags = new ArrayList<>(NodeFlags.with(installation
+                .aotCache(Installation.SERVER)
+                .map(cache -> cache.flags(environment))
+                .orElse(List.of())));
         flags.addAll(more);
         command.addAll(installation.command(Installation.SERVER, arguments(), flags, OPTIONS_VARIABLE, environment));
         SecretFiles.createDirectories(Layout.directoryOf(layout.console(node)));

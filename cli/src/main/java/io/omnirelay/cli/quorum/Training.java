@@ -2,15 +2,8 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.v1.GetShardRequest;
-import io.meshkit.v1.ListShardsRequest;
-import io.meshkit.v1.RecordMeta;
-import io.meshkit.v1.Shard;
-import io.meshkit.v1.ShardServiceGrpc;
-import io.meshkit.v1.UpsertShardRequest;
 import io.omnirelay.cli.AotCache;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.Rehearsal;
@@ -25,6 +18,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * A short-lived quorum for a few calls, so that the JVM of its first node records what a start and the usual calls
@@ -39,8 +33,19 @@ record Training(Installation installation, Layout layout, Map<String, String> en
     private static final Duration LIMIT = Duration.ofMinutes(3);
 
     private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
-    private static final int RECORDS = 100;
-    private static final String NAMESPACE = "training";
+
+    /** After so many calls of a method the recorded JVM compiles it; a power of two. */
+    static final int CALLS_TO_COMPILE = 64;
+
+    /**
+     * Without the optimizing compiler: a node would repeat its work at every start, which takes longer than the start
+     * itself.
+     */
+    private static final List<String> RECORDED = List.of(
+            "-XX:TieredStopAtLevel=3",
+            "-XX:Tier3LoadFeedback=10000",
+            "-XX:Tier3InvocationThreshold=" + CALLS_TO_COMPILE);
+
     private static final int PORT_ATTEMPTS = 20;
 
     /** Below the range of ephemeral ports, so that no outgoing connection takes one between the choice and the start. */
@@ -66,18 +71,22 @@ record Training(Installation installation, Layout layout, Map<String, String> en
         List<NodeSpec> specs = NodeSpec.plan(NODES, freeBasePort());
         QuorumFiles.create(layout, specs);
         List<Started> started = new ArrayList<>();
-        try (MeshKitClient client = MeshKitClient.open(ClientContext.load(layout.clientYaml()))) {
+        List<String> recording = Stream.of(NodeFlags.WITH_CACHE, server.recordingFlags(), RECORDED)
+                .flatMap(List::stream)
+                .toList();
+        ClientContext context = ClientContext.load(layout.clientYaml());
+        try (MeshKitClient client = MeshKitClient.open(context)) {
             for (NodeSpec spec : specs) {
-                started.add(start(spec, started.isEmpty() ? server.recordingFlags() : QUICK));
+                started.add(start(spec, started.isEmpty() ? recording : QUICK));
             }
             awaitReady(client, started);
-            calls(client);
+            new TrainingCalls(context, specs.get(0).node(), specs.get(1).node(), LIMIT).run();
             await(recorded(commandLine), "the recorded commands");
         } finally {
             started.forEach(each -> each.node().find().ifPresent(ProcessHandle::destroy));
             started.forEach(each -> awaitEnd(each.process(), "a node of the training"));
         }
-        make(installation, server, NodeProcess.FLAGS, sources);
+        make(installation, server, NodeFlags.with(List.of()), sources);
         make(
                 installation.with(Installation.commandLineJar(commandLine)),
                 commandLine,
@@ -103,34 +112,6 @@ record Training(Installation installation, Layout layout, Map<String, String> en
                 }
             }
         }
-    }
-
-    /** Makes enough reads and mutations for the profile to cover the path of a mutation. */
-    private void calls(MeshKitClient client) {
-        CallSettings settings = new CallSettings(LIMIT, null, true);
-        for (int i = 0; i < RECORDS; i++) {
-            String id = "shard-" + i % 20;
-            Shard shard = Shard.newBuilder()
-                    .setNamespace(NAMESPACE)
-                    .setShardId(id)
-                    .setMeta(RecordMeta.newBuilder().putLabels("round", Integer.toString(i)))
-                    .build();
-            client.call(
-                    ShardServiceGrpc.getUpsertShardMethod(),
-                    UpsertShardRequest.newBuilder().setShard(shard).build(),
-                    settings);
-            client.call(
-                    ShardServiceGrpc.getGetShardMethod(),
-                    GetShardRequest.newBuilder()
-                            .setNamespace(NAMESPACE)
-                            .setShardId(id)
-                            .build(),
-                    settings);
-        }
-        client.call(
-                ShardServiceGrpc.getListShardsMethod(),
-                ListShardsRequest.newBuilder().setNamespace(NAMESPACE).build(),
-                settings);
     }
 
     private void make(Installation program, AotCache cache, List<String> flags, String sources) throws IOException {

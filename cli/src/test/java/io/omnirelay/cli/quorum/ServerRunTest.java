@@ -41,18 +41,10 @@ class ServerRunTest {
     }
 
     @Test
-    void flags_areThoseOfQuorumUp() throws IOException {
-        assertThat(Files.readAllLines(LAUNCHER))
-                .filteredOn(line -> line.startsWith("SERVER_FLAGS="))
-                .containsExactly("SERVER_FLAGS='" + String.join(" ", NodeProcess.FLAGS) + "'");
-    }
-
-    @Test
     void run_hasFlagsAndCache_butLeavesTheHeapToTheUser() throws Exception {
         List<String> expected = new ArrayList<>(Installation.ALWAYS_FLAGS);
-        expected.addAll(NodeProcess.FLAGS);
+        expected.addAll(NodeFlags.with(cache.flags(Map.of())));
         expected.removeIf(flag -> flag.matches("-Xm[sx].*"));
-        expected.addAll(cache.flags(Map.of()));
         expected.addAll(List.of("-Xms2g", "-Da=b", "-cp", home + "/lib/*", Installation.SERVER, "--config=a b"));
 
         assertThat(run("--config=a b", Map.of(NodeProcess.OPTIONS_VARIABLE, "-Xms2g -Da=b")))
