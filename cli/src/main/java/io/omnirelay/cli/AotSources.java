@@ -1,13 +1,13 @@
 package io.omnirelay.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /**
  * What an AOT cache is made from: a JDK and all jars of a distribution.
@@ -20,8 +20,7 @@ import java.util.stream.Stream;
  * @param library  directory of the jars
  */
 public record AotSources(Path javaHome, Path library) {
-    private static final int POLYNOMIAL = 0x04C11DB7;
-    private static final int[] TABLE = table();
+    private static final byte[] REVERSED = reversedBytes();
 
     /** A description that differs for any other jars or JDK; empty if they cannot be read. */
     public Optional<String> describe() {
@@ -65,21 +64,19 @@ public record AotSources(Path javaHome, Path library) {
 
     /** The checksum of the POSIX tool {@code cksum}; java.util.zip.CRC32 takes the bits in reverse order. */
     private static void appendChecksum(StringBuilder text, Path file) throws IOException {
-        int crc = 0;
-        long length = 0;
-        byte[] buffer = new byte[1 << 16];
-        try (InputStream in = Files.newInputStream(file)) {
-            for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
-                for (int i = 0; i < read; i++) {
-                    crc = next(crc, buffer[i]);
-                }
-                length += read;
-            }
+        // The JDK's fast CRC-32 is that of cksum with all bits in reverse order; these four bytes clear its register.
+        CRC32 crc = new CRC32();
+        crc.update(new byte[] {-1, -1, -1, -1});
+        byte[] bytes = Files.readAllBytes(file);
+        int length = bytes.length;
+        for (int i = 0; i < length; i++) {
+            bytes[i] = REVERSED[bytes[i] & 0xFF];
         }
-        for (long rest = length; rest != 0; rest >>>= 8) {
-            crc = next(crc, (byte) rest);
+        crc.update(bytes);
+        for (int rest = length; rest != 0; rest >>>= 8) {
+            crc.update(REVERSED[rest & 0xFF]);
         }
-        text.append(Integer.toUnsignedString(~crc))
+        text.append(Integer.toUnsignedString(Integer.reverse((int) crc.getValue())))
                 .append(' ')
                 .append(length)
                 .append(' ')
@@ -87,19 +84,11 @@ public record AotSources(Path javaHome, Path library) {
                 .append('\n');
     }
 
-    private static int next(int crc, byte value) {
-        return crc << 8 ^ TABLE[(crc >>> 24 ^ value) & 0xFF];
-    }
-
-    private static int[] table() {
-        int[] table = new int[256];
-        for (int i = 0; i < table.length; i++) {
-            int crc = i << 24;
-            for (int bit = 0; bit < 8; bit++) {
-                crc = crc < 0 ? crc << 1 ^ POLYNOMIAL : crc << 1;
-            }
-            table[i] = crc;
+    private static byte[] reversedBytes() {
+        byte[] reversed = new byte[256];
+        for (int i = 0; i < reversed.length; i++) {
+            reversed[i] = (byte) (Integer.reverse(i) >>> 24);
         }
-        return table;
+        return reversed;
     }
 }

@@ -91,6 +91,11 @@ final class LocalNode {
         return started != null;
     }
 
+    /** Whether it was started just now, and does not listen yet. */
+    boolean isOpening() {
+        return started != null && started.isAlive() && spec != null && !Ports.isOpen(spec);
+    }
+
     boolean runs() {
         return started == null ? process.find().isPresent() : started.isAlive();
     }

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -18,6 +19,7 @@ final class Ports {
     static final String IN_USE = "PORT_IN_USE";
 
     private static final int PORT_MAX = 65_535;
+    private static final int CONNECT_MS = 100;
 
     private Ports() {}
 
@@ -63,6 +65,16 @@ final class Ports {
             return address.isAnyLocalAddress()
                     || address.isLoopbackAddress()
                     || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the port that a node opens last takes connections. */
+    static boolean isOpen(NodeSpec node) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(node.host(), node.grpcPort()), CONNECT_MS);
+            return true;
         } catch (IOException e) {
             return false;
         }

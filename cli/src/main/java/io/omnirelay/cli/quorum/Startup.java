@@ -22,6 +22,10 @@ import java.util.stream.Collectors;
 final class Startup {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
     private static final Duration ASK_PAUSE = Duration.ofMillis(150);
+
+    /** For so long nobody is asked while a port is closed: failing calls take the processor from the nodes. */
+    private static final Duration OPENING = Duration.ofSeconds(6);
+
     private static final Duration STOP_GRACE = Duration.ofSeconds(10);
     private static final int PROGRESS_WIDTH = 79;
 
@@ -54,9 +58,17 @@ final class Startup {
                 for (LocalNode node : nodes) {
                     node.startIfMissing(view, installation, streams.environment());
                 }
+                Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                if (waited.compareTo(OPENING) < 0
+                        && waited.compareTo(limit) < 0
+                        && nodes.stream().anyMatch(LocalNode::isOpening)) {
+                    progress.show(progress(outcome(view), view, waited));
+                    pause();
+                    continue;
+                }
                 view = poll.ask(ASK_LIMIT);
                 Outcome outcome = outcome(view);
-                Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                waited = Duration.ofNanos(System.nanoTime() - startNanos);
                 if (outcome.complete() || outcome.settled()) {
                     return new Result(outcome, view, started(), waited);
                 }
