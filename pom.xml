@@ -65,9 +65,9 @@
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
 
     <!-- Tests: heap of one fork, and a hook for extra JVM flags (-Dtest.jvm.args=...). A test JVM lives for a minute or
-         two: the quick compiler alone and the plainest collector cost it the least processor time. -->
+         two: the quick compiler alone, the plainest collector and, on Linux, large pages cost it the least processor time. -->
     <test.heap>1g</test.heap>
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
     <test.jvm.args/>
     <!-- Test JVMs beside each other for the *IT classes of a module. They mostly wait: for elections, leases, expiries. -->
     <it.forks>1</it.forks>
@@ -730,6 +730,9 @@
             <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
             <arg>-J-XX:+UseSerialGC</arg>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
+            <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+            <arg>-J-XX:+UseTransparentHugePages</arg>
+            <arg>-J-Xlog:pagesize=off</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
             <arg>--should-stop=ifError=FLOW</arg>
@@ -757,6 +760,9 @@
               <compilerArgs combine.self="override">
                 <arg>-J-XX:+UseSerialGC</arg>
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
+                <arg>-J-Xlog:pagesize=off</arg>
                 <arg>-Xlint:rawtypes,removal,unchecked</arg>
               </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>

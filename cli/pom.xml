@@ -215,6 +215,23 @@
               </target>
             </configuration>
           </execution>
+          <execution>
+            <!-- The tests start many nodes: from the cache, as users do, and much sooner. -->
+            <id>dist-caches</id>
+            <phase>pre-integration-test</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target xmlns:unless="ant:unless">
+                <sequential unless:true="${skipTests}">
+                  <exec executable="${project.build.directory}/dist/bin/omnirelay" failonerror="true" unless:true="${skipITs}">
+                    <arg line="quorum train"/>
+                  </exec>
+                </sequential>
+              </target>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
     </plugins>
