@@ -1,6 +1,8 @@
 package io.omnirelay.transport;
 
+import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
 import io.grpc.MethodDescriptor.Marshaller;
 import java.io.InputStream;
 import java.util.List;
@@ -45,6 +47,15 @@ public final class EncodedMessage {
 
     public String eventName() {
         return eventName;
+    }
+
+    /** Reads it again; a part alone need not be a message. */
+    public <M extends Message> M decode(Parser<M> parser) {
+        try {
+            return parser.parseFrom(new PartsStream(protobuf));
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("an encoded message cannot be read", e);
+        }
     }
 
     /** Length of the protobuf form. */

@@ -1,6 +1,5 @@
 package io.meshkit.server.compat;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
@@ -118,7 +117,7 @@ final class ForeignWatch<Q, R> implements ServerCallHandler<Q, R> {
 
         @Override
         public void sendMessage(EncodedMessage message) {
-            into.of(decode(message)).forEach(call::sendMessage);
+            into.of(message.decode(WatchResponse.parser())).forEach(call::sendMessage);
         }
 
         @Override
@@ -155,17 +154,5 @@ final class ForeignWatch<Q, R> implements ServerCallHandler<Q, R> {
         public MethodDescriptor<Message, EncodedMessage> getMethodDescriptor() {
             return ours;
         }
-    }
-
-    private static WatchResponse decode(EncodedMessage message) {
-        WatchResponse.Builder response = WatchResponse.newBuilder();
-        try {
-            for (byte[] part : message.protobuf()) {
-                response.mergeFrom(part);
-            }
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a watch's own message cannot be read", e);
-        }
-        return response.build();
     }
 }

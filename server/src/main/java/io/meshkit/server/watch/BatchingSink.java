@@ -1,7 +1,5 @@
 package io.meshkit.server.watch;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.WatchBatch;
 import io.meshkit.v1.WatchResponse;
@@ -82,15 +80,11 @@ final class BatchingSink implements Sink {
         }
         parts.addFirst(EncodedBody.fieldHead(WatchResponse.EARLIER_FIELD_NUMBER, bytes));
         parts.addAll(last.protobuf());
-        return new EncodedMessage(parts, () -> List.of(json(parts)), last.eventId(), last.eventName());
-    }
-
-    private static byte[] json(List<byte[]> parts) {
-        try {
-            return ProtoJson.print(WatchResponse.parseFrom(
-                    ByteString.copyFrom(parts.stream().map(ByteString::copyFrom).toList())));
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("a batch is no message of a watch", e);
-        }
+        EncodedMessage binary = new EncodedMessage(parts, List::of, last.eventId(), last.eventName());
+        return new EncodedMessage(
+                parts,
+                () -> List.of(ProtoJson.print(binary.decode(WatchResponse.parser()))),
+                last.eventId(),
+                last.eventName());
     }
 }
