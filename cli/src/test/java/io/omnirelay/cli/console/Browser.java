@@ -129,7 +129,11 @@ final class Browser implements AutoCloseable {
 
     /** Another page; a change after the # stays on the same. */
     void visit(String address) {
-        call("Page.navigate", "{\"url\":" + quote(address) + "}");
+        Struct result = call("Page.navigate", "{\"url\":" + quote(address) + "}");
+        if (!result.containsFields("loaderId")) {
+            // Within a page, the buttons of the former view stay until the next frame is drawn.
+            eval("new Promise(drawn => setTimeout(() => requestAnimationFrame(() => requestAnimationFrame(drawn))))");
+        }
     }
 
     /** What the expression is worth in the page, as text. */
