@@ -3,10 +3,12 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.options.Annotations;
 import io.meshkit.v1.Command;
 import java.util.List;
+import java.util.Objects;
 import java.util.TreeMap;
 
 /**
@@ -39,7 +41,17 @@ public final class LaterFields {
     /** The feature level at which all members of a quorum know every field that the message uses. */
     public int needed(Message message) {
         int needed = FeatureLevel.FIRST;
+        OneofDescriptor union = null;
+        FieldDescriptor chosen = null;
         for (FieldDescriptor field : watched(message)) {
+            // A union is asked once: to ask for each verb in it takes about as long as to decide the command.
+            if (!Objects.equals(field.getContainingOneof(), union)) {
+                union = field.getContainingOneof();
+                chosen = union == null ? null : message.getOneofFieldDescriptor(union);
+            }
+            if (union != null && !field.equals(chosen)) {
+                continue;
+            }
             for (Object value : values(message, field)) {
                 needed = Math.max(needed, level(field));
                 if (value instanceof Message inner) {
