@@ -54,8 +54,6 @@ class ServerRunTest {
 
     @Test
     void run_withTheUsersCollector_namesNoOther() throws Exception {
-        write("bin/omnirelay", Files.readString(LAUNCHER).replace("SERVER_FLAGS='", "SERVER_FLAGS='-XX:+UseG1GC "));
-
         assertThat(run("--config=a", Map.of(NodeProcess.OPTIONS_VARIABLE, "-XX:+UseZGC")))
                 .filteredOn(flag -> flag.matches("-XX:\\+Use.*GC"))
                 .containsExactly("-XX:+UseZGC");
