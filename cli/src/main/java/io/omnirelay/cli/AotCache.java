@@ -36,7 +36,7 @@ public record AotCache(Path file, AotSources sources) {
     }
 
     /** The directory of the native libraries that were unpacked from the same jars. */
-    Path nativeLibraries() {
+    public Path nativeLibraries() {
         return file.resolveSibling("native");
     }
 

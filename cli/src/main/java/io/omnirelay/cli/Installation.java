@@ -77,11 +77,6 @@ public record Installation(String java, String classPath, Optional<Path> home) {
         return cache.file().resolveSibling("command-line.jar");
     }
 
-    /** The directory of native libraries for a command that has a cache, as in the launcher script. */
-    public static Path nativeLibraries(AotCache cache) {
-        return cache.nativeLibraries();
-    }
-
     /** The same installation with this class path. */
     public Installation with(Path jar) {
         return new Installation(java, jar.toString(), home);

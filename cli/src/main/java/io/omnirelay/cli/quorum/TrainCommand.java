@@ -69,7 +69,7 @@ final class TrainCommand implements Callable<Integer> {
         // From the jars that this process runs from: the caches are only kept if these have not changed meanwhile.
         HelpPages.write(made.resolve("help"));
         CommandLineJar.make(commandLine.sources().library(), Installation.commandLineJar(commandLine));
-        NativeLibraries.unpack(server.sources().library(), Installation.nativeLibraries(commandLine));
+        NativeLibraries.unpack(server.sources().library(), commandLine.nativeLibraries());
         Path work = Files.createTempDirectory("omnirelay-train");
         try {
             new Training(

@@ -128,7 +128,6 @@ record Training(Installation installation, Layout layout, Map<String, String> en
         List<String> flags = new ArrayList<>(Installation.COMMAND_LINE_FLAGS);
         flags.addAll(cache.recordingFlags());
         flags.addAll(NO_PROFILE);
-        flags.add("-Djava.library.path=" + Installation.nativeLibraries(cache));
         List<String> options =
                 List.of("--context", layout.clientYaml().toString(), "--timeout", LIMIT.toMinutes() + "m");
         return installation
