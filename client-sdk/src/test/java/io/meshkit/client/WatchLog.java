@@ -46,6 +46,7 @@ final class WatchLog implements WatchListener {
                 .toList();
     }
 
+    /** @param condition on this log alone: it is tested again only when the log changes */
     synchronized WatchLog await(Predicate<WatchLog> condition) throws InterruptedException {
         while (!condition.test(this)) {
             wait();

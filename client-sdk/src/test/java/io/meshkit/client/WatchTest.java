@@ -12,6 +12,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.WatchBookmark;
 import io.meshkit.v1.WatchChange;
 import io.meshkit.v1.WatchEvent;
 import io.meshkit.v1.WatchOpened;
@@ -45,7 +46,7 @@ class WatchTest extends WatchedNodes {
         feed.bookmark();
         log.await("BOOKMARK@3");
         assertThat(log.told()).containsExactly("OPENED@2", "STATE@2", "STATE@2", "SYNCED@2", "CHANGE@3", "BOOKMARK@3");
-        log.await(l -> watch.revision() == 3);
+        assertThat(watch.revision()).isEqualTo(3);
         assertThat(watch.resumeToken()).isEqualTo("t3");
     }
 
@@ -125,7 +126,12 @@ class WatchTest extends WatchedNodes {
             feed.send(batch.build());
         }
 
-        log.await(l -> watch.resumeToken().equals("t90"));
+        // A watch notes its position after its listener has returned: the next message shows that it has.
+        feed.send(FakeFeed.message(90, true)
+                .setBookmark(WatchBookmark.getDefaultInstance())
+                .build());
+        log.await("BOOKMARK@90");
+        assertThat(watch.resumeToken()).isEqualTo("t90");
         assertThat(log.changes())
                 .isEqualTo(LongStream.rangeClosed(1, 90).boxed().toList());
     }
