@@ -381,6 +381,11 @@ public class MeshKitClient implements AutoCloseable {
         return new PoliciesApi(this);
     }
 
+    /** The names under which xDS and DNS give out peers. */
+    public ServicesApi services() {
+        return new ServicesApi(this);
+    }
+
     /** How many shards namespaces may have. */
     public QuotasApi quotas() {
         return new QuotasApi(this);

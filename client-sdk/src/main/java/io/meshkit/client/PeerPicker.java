@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.PeerFitness;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
@@ -21,10 +22,6 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe; a choice neither waits nor fails.
  */
 public final class PeerPicker {
-    /** By its own report a peer from here on permits calls away. */
-    private static final double BACKPRESSURE_MAX = 1;
-
-    private static final double ERROR_RATE_MAX = 0.5;
 
     private final Supplier<List<Peer>> peers;
     private final LongSupplier version;
@@ -73,7 +70,7 @@ public final class PeerPicker {
         Predicate<Peer> anywhere = peer -> true;
         return Stream.of(here, near, anywhere)
                 .map(tier ->
-                        serving.stream().filter(tier.and(PeerPicker::isFit)).toList())
+                        serving.stream().filter(tier.and(PeerFitness::isFit)).toList())
                 .filter(fit -> !fit.isEmpty())
                 .findFirst()
                 .orElse(serving);
@@ -81,11 +78,6 @@ public final class PeerPicker {
 
     private boolean isOfRegion(Peer peer) {
         return region.isEmpty() || peer.getRegion().equals(region);
-    }
-
-    private static boolean isFit(Peer peer) {
-        return peer.getHealth().getBackpressure() < BACKPRESSURE_MAX
-                && peer.getHealth().getErrorRate() < ERROR_RATE_MAX;
     }
 
     /** Empty if no peer takes calls. */

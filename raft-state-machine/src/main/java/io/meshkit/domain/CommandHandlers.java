@@ -31,6 +31,7 @@ import io.meshkit.domain.replication.CopyHandlers;
 import io.meshkit.domain.replication.FailoverHandlers;
 import io.meshkit.domain.replication.RegionHandlers;
 import io.meshkit.domain.restore.RestoreHandler;
+import io.meshkit.domain.services.ServiceHandlers;
 import io.meshkit.domain.shards.ShardHandlers;
 import io.meshkit.domain.transactions.TransactHandler;
 import io.meshkit.domain.upkeep.UpkeepHandlers;
@@ -70,6 +71,7 @@ public final class CommandHandlers {
         PolicyHandlers.all().forEach(CommandHandlers::add);
         ApprovalHandlers.all(CommandHandlers::of).forEach(CommandHandlers::add);
         QuotaHandlers.all().forEach(CommandHandlers::add);
+        ServiceHandlers.all().forEach(CommandHandlers::add);
         SystemHandlers.all().forEach(CommandHandlers::add);
         UpkeepHandlers.all().forEach(CommandHandlers::add);
         add(new RestoreHandler());

@@ -13,6 +13,7 @@ import io.meshkit.domain.query.PeerQueries;
 import io.meshkit.domain.query.PolicyQueries;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.domain.query.QuotaQueries;
+import io.meshkit.domain.query.ServiceQueries;
 import io.meshkit.domain.query.ShardDiffs;
 import io.meshkit.domain.query.ShardQueries;
 import io.meshkit.domain.query.SimulationQueries;
@@ -45,6 +46,7 @@ public final class Queries {
         BootstrapQueries.all().forEach(Queries::add);
         PolicyQueries.all().forEach(Queries::add);
         QuotaQueries.all().forEach(Queries::add);
+        ServiceQueries.all().forEach(Queries::add);
         StateQueries.all().forEach(Queries::add);
         ReplicationQueries.all().forEach(Queries::add);
     }

@@ -47,6 +47,7 @@ import io.meshkit.v1.ReplicateRequest;
 import io.meshkit.v1.ReplicationProto;
 import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.SeedAccessRequest;
+import io.meshkit.v1.Services;
 import io.meshkit.v1.SettleLeasesRequest;
 import io.meshkit.v1.Shards;
 import io.meshkit.v1.Snapshots;
@@ -98,6 +99,7 @@ class CommandsTest {
                 Bootstrap.getDescriptor(),
                 Policies.getDescriptor(),
                 Quotas.getDescriptor(),
+                Services.getDescriptor(),
                 Ownership.getDescriptor(),
                 Rebalance.getDescriptor(),
                 Snapshots.getDescriptor(),
@@ -159,6 +161,8 @@ class CommandsTest {
         // Nor what is asked of it, or how much it may make.
         Policies.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         Quotas.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
+        // Nor who sees which addresses.
+        Services.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         // Who works on a shard, and what plans move, concerns many records at once.
         Ownership.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         Rebalance.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));

@@ -20,6 +20,7 @@ import io.meshkit.v1.DeleteIssuingPolicyRequest;
 import io.meshkit.v1.DeleteQuotaRequest;
 import io.meshkit.v1.DeleteRebalancePolicyRequest;
 import io.meshkit.v1.DeleteRoleRequest;
+import io.meshkit.v1.DeleteServiceRequest;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.NamespaceQuota;
@@ -31,6 +32,7 @@ import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.PutRoleRequest;
+import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.QuarantinePeerRequest;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePolicy;
@@ -43,6 +45,7 @@ import io.meshkit.v1.RevokeJoinTokenRequest;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.Role;
 import io.meshkit.v1.RollbackRebalancePlanRequest;
+import io.meshkit.v1.Service;
 import io.meshkit.v1.UnquarantinePeerRequest;
 import java.util.List;
 import java.util.Random;
@@ -81,6 +84,10 @@ class ForbiddenProperties {
                     .setNamespaceQuota(
                             NamespaceQuota.newBuilder().setNamespace("n").setShardsMax(1))
                     .build(),
+            PutServiceRequest.newBuilder()
+                    .setService(Service.newBuilder().setName("s"))
+                    .build(),
+            DeleteServiceRequest.newBuilder().setName("s").build(),
             DeleteQuotaRequest.newBuilder().setNamespace("n").build(),
             PutActionPolicyRequest.newBuilder()
                     .setActionPolicy(ActionPolicy.newBuilder()

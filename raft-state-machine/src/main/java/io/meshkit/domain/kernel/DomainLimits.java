@@ -112,6 +112,12 @@ public record DomainLimits(
     public static final int APPROVAL_SWEEP = 4;
     /** Namespaces with their own quota. */
     public static final int QUOTAS_MAX = 10_000;
+
+    public static final int SERVICES_MAX = 10_000;
+    public static final int SUBSET_WEIGHT_MAX = 1_000;
+
+    /** Shards of a service's namespace: each is a route that proxies try in turn. */
+    public static final int ROUTED_SHARDS_MAX = 10_000;
     /** Permissions of one role. */
     public static final int PERMISSIONS_MAX = 32;
     /** Groups of one credential. */

@@ -20,7 +20,7 @@ public final class ReplicatedScope {
     public static boolean covers(ReplicationScope scope, RecordKind<?> kind, String name) {
         return switch (kind.name()) {
             case "replication", "cluster" -> true;
-            case "peer" -> has(scope, "peer") || has(scope, "shard");
+            case "peer", "service" -> has(scope, "peer") || has(scope, "shard");
             case "shard", "worker", "rebalance_policy", "rebalance_plan" -> coversShards(scope, kind.namespace(name));
             case "namespace_quota" -> coversShards(scope, name);
             case "role" -> has(scope, "binding");

@@ -32,6 +32,7 @@ public final class RecordKinds {
             WorkerKind.WORKER,
             RebalancePolicyKind.REBALANCE_POLICY,
             RebalancePlanKind.REBALANCE_PLAN,
+            ServiceKind.SERVICE,
             ReplicationKind.REPLICATION);
 
     private RecordKinds() {}

@@ -20,6 +20,7 @@ import io.meshkit.domain.records.RebalancePlanKind;
 import io.meshkit.domain.records.RebalancePolicyKind;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.records.RoleKind;
+import io.meshkit.domain.records.ServiceKind;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.records.WorkerKind;
 import io.meshkit.v1.Peer;
@@ -58,6 +59,7 @@ final class RestoredRecords {
             new Removed(IssuingPolicyKind.ISSUING_POLICY, true, List.of()),
             new Removed(ActionPolicyKind.ACTION_POLICY, true, List.of()),
             new Removed(NamespaceQuotaKind.NAMESPACE_QUOTA, true, List.of()),
+            new Removed(ServiceKind.SERVICE, true, List.of()),
             new Removed(WorkerKind.WORKER, false, List.of()),
             new Removed(RebalancePolicyKind.REBALANCE_POLICY, true, List.of()),
             new Removed(RebalancePlanKind.REBALANCE_PLAN, false, List.of()));

@@ -1,0 +1,104 @@
+package io.meshkit.client;
+
+import io.meshkit.client.internal.threads.Answer;
+import io.meshkit.v1.DeleteServiceRequest;
+import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.GetServiceRequest;
+import io.meshkit.v1.GetServiceResponse;
+import io.meshkit.v1.GetServiceStatusRequest;
+import io.meshkit.v1.GetServiceStatusResponse;
+import io.meshkit.v1.ListServicesRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PutServiceRequest;
+import io.meshkit.v1.ResolveServiceRequest;
+import io.meshkit.v1.ResolveServiceResponse;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceMutationResponse;
+import io.meshkit.v1.ServiceStatus;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/** The verbs of services: the names under which xDS and DNS give out peers. */
+public class ServicesApi {
+    private final MeshKitClient client;
+
+    /** A fake for tests: only what is overridden answers. */
+    protected ServicesApi() {
+        this(Fake.CLIENT);
+    }
+
+    ServicesApi(MeshKitClient client) {
+        this.client = client;
+    }
+
+    public Service get(String name) {
+        return Answer.of(getAsync(name));
+    }
+
+    public CompletableFuture<Service> getAsync(String name) {
+        return client.ask(
+                DiscoveryServiceGrpc.getGetServiceMethod(),
+                GetServiceRequest.newBuilder().setName(name).build(),
+                GetServiceResponse::getService);
+    }
+
+    /** The records that match, in order of name, fetched page by page. */
+    public Stream<Service> list(ListServicesRequest request) {
+        return client.pages(DiscoveryServiceGrpc.getListServicesMethod(), request)
+                .records(Service.class);
+    }
+
+    public CompletableFuture<List<Service>> listAsync(ListServicesRequest request) {
+        return client.pages(DiscoveryServiceGrpc.getListServicesMethod(), request)
+                .recordsAsync(Service.class);
+    }
+
+    /** Makes the service, or replaces the one of its name. */
+    public ServiceMutationResponse put(Service service, MutationOptions options) {
+        return Answer.of(putAsync(service, options));
+    }
+
+    public CompletableFuture<ServiceMutationResponse> putAsync(Service service, MutationOptions options) {
+        return client.callAsync(
+                DiscoveryServiceGrpc.getPutServiceMethod(),
+                PutServiceRequest.newBuilder()
+                        .setService(service)
+                        .setOptions(options)
+                        .build());
+    }
+
+    public ServiceMutationResponse delete(String name, MutationOptions options) {
+        return Answer.of(deleteAsync(name, options));
+    }
+
+    public CompletableFuture<ServiceMutationResponse> deleteAsync(String name, MutationOptions options) {
+        return client.callAsync(
+                DiscoveryServiceGrpc.getDeleteServiceMethod(),
+                DeleteServiceRequest.newBuilder()
+                        .setName(name)
+                        .setOptions(options)
+                        .build());
+    }
+
+    /** Whom a service or a role stands for. The node reads all peers for it: do not ask before each call. */
+    public ResolveServiceResponse resolve(ResolveServiceRequest request) {
+        return Answer.of(resolveAsync(request));
+    }
+
+    public CompletableFuture<ResolveServiceResponse> resolveAsync(ResolveServiceRequest request) {
+        return client.callAsync(DiscoveryServiceGrpc.getResolveServiceMethod(), request);
+    }
+
+    /** Of one service, or of all for an empty name; with the clients of the answering node only. */
+    public List<ServiceStatus> status(String name) {
+        return Answer.of(statusAsync(name));
+    }
+
+    public CompletableFuture<List<ServiceStatus>> statusAsync(String name) {
+        return client.ask(
+                DiscoveryServiceGrpc.getGetServiceStatusMethod(),
+                GetServiceStatusRequest.newBuilder().setName(name).build(),
+                GetServiceStatusResponse::getServicesList);
+    }
+}

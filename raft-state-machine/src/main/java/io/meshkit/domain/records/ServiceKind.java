@@ -1,0 +1,61 @@
+package io.meshkit.domain.records;
+
+import com.google.protobuf.Parser;
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Service;
+
+/** Services, found by name. */
+public final class ServiceKind implements RecordKind<Service> {
+    public static final ServiceKind SERVICE = new ServiceKind();
+
+    private ServiceKind() {}
+
+    public RecordRef<Service> ref(String name) {
+        return RecordKinds.ref(this, name);
+    }
+
+    @Override
+    public String name() {
+        return "service";
+    }
+
+    @Override
+    public int tag() {
+        return RowKeys.SERVICE;
+    }
+
+    @Override
+    public Parser<Service> parser() {
+        return Service.parser();
+    }
+
+    @Override
+    public RecordRef<Service> refOf(Service service) {
+        return ref(service.getName());
+    }
+
+    @Override
+    public RecordMeta meta(Service service) {
+        return service.getMeta();
+    }
+
+    @Override
+    public Service withMeta(Service service, RecordMeta meta) {
+        return service.toBuilder().setMeta(meta).build();
+    }
+
+    @Override
+    public RegistryRecord wrap(Service service) {
+        return RegistryRecord.newBuilder().setService(service).build();
+    }
+
+    @Override
+    public long countMax(DomainLimits limits) {
+        return DomainLimits.SERVICES_MAX;
+    }
+}

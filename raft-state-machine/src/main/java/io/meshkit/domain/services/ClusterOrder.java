@@ -1,0 +1,58 @@
+package io.meshkit.domain.services;
+
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+/** In which order the descriptors want the clusters to be called. Immutable. */
+public final class ClusterOrder {
+    private final TreeMap<String, Cluster> clusters = new TreeMap<>();
+
+    /** The place of a passive cluster among the failover targets of the active ones. */
+    private final TreeMap<String, Integer> targets = new TreeMap<>();
+
+    public ClusterOrder(Collection<Cluster> descriptors) {
+        descriptors.forEach(cluster -> clusters.put(cluster.getId(), cluster));
+        for (Cluster cluster : descriptors) {
+            if (cluster.getState() == ClusterState.CLUSTER_STATE_ACTIVE) {
+                List<String> named = cluster.getFailoverPolicy().getTargetsList();
+                named.stream().filter(this::isPassive).forEach(id -> targets.merge(id, named.indexOf(id), Math::min));
+            }
+        }
+    }
+
+    /** Why the cluster's peers get no calls; empty if they may. */
+    String absence(String id) {
+        ClusterState state = cluster(id).getState();
+        return state == ClusterState.CLUSTER_STATE_DRAINING || state == ClusterState.CLUSTER_STATE_MAINTENANCE
+                ? "cluster " + Instance.word(state)
+                : "";
+    }
+
+    /** Best first; instances that compare equal share the calls. A peer without a cluster is as good as the best active one. */
+    Comparator<Instance> among(List<Instance> instances, Comparator<Instance> nearness) {
+        int best = instances.stream()
+                .map(Instance::clusterId)
+                .filter(id -> !isPassive(id))
+                .mapToInt(id -> cluster(id).getPriority())
+                .max()
+                .orElse(0);
+        return Comparator.<Instance, Boolean>comparing(instance -> isPassive(instance.clusterId()))
+                .thenComparingInt(instance -> targets.getOrDefault(instance.clusterId(), Integer.MAX_VALUE))
+                .thenComparing(nearness)
+                .thenComparingInt(instance -> instance.clusterId().isEmpty()
+                        ? -best
+                        : -cluster(instance.clusterId()).getPriority());
+    }
+
+    private boolean isPassive(String id) {
+        return cluster(id).getState() == ClusterState.CLUSTER_STATE_PASSIVE;
+    }
+
+    private Cluster cluster(String id) {
+        return clusters.getOrDefault(id, Cluster.getDefaultInstance());
+    }
+}

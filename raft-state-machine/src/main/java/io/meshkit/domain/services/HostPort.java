@@ -1,0 +1,71 @@
+package io.meshkit.domain.services;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+
+/**
+ * Where a peer is called. One malformed address would make xDS clients refuse the whole service, so only what every
+ * parser takes counts as an IP address.
+ *
+ * @param host a name in lower case, an IPv4 address, or an IPv6 address with all eight groups
+ */
+public record HostPort(String host, int port, Kind kind) {
+    private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
+    private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
+    private static final Pattern GROUP = Pattern.compile("[0-9a-f]{1,4}");
+    private static final Pattern NAME = Pattern.compile("([a-z0-9_-]{1,63}\\.)*(?=[0-9_-]*[a-z])[a-z0-9_-]{1,63}\\.?");
+    private static final int GROUPS = 8;
+
+    public enum Kind {
+        IP,
+        NAME,
+        /** Malformed, or the wildcard on which a process listens. */
+        UNUSABLE
+    }
+
+    /** @param address of a peer's endpoint: host:port */
+    public static HostPort of(String address) {
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, colon).toLowerCase(Locale.ROOT);
+        int port = Integer.parseInt(address.substring(colon + 1));
+        if (host.startsWith("[")) {
+            return ipv6(host.substring(1, host.length() - 1), port);
+        }
+        if (IPV4.matcher(host).matches() && !host.equals("0.0.0.0")) {
+            return new HostPort(host, port, Kind.IP);
+        }
+        return new HostPort(host, port, NAME.matcher(host).matches() ? Kind.NAME : Kind.UNUSABLE);
+    }
+
+    private static HostPort ipv6(String text, int port) {
+        int gap = text.indexOf("::");
+        List<String> groups = new ArrayList<>(groups(gap < 0 ? text : text.substring(0, gap)));
+        if (gap >= 0) {
+            List<String> last = groups(text.substring(gap + 2));
+            groups.addAll(Collections.nCopies(Math.max(1, GROUPS - groups.size() - last.size()), "0"));
+            groups.addAll(last);
+        }
+        if (groups.size() != GROUPS || !groups.stream().allMatch(GROUP.asMatchPredicate())) {
+            return new HostPort(text, port, Kind.UNUSABLE);
+        }
+        groups.replaceAll(group -> Integer.toHexString(Integer.parseInt(group, 16)));
+        return new HostPort(
+                String.join(":", groups), port, groups.stream().allMatch("0"::equals) ? Kind.UNUSABLE : Kind.IP);
+    }
+
+    private static List<String> groups(String text) {
+        return text.isEmpty() ? List.of() : List.of(text.split(":", -1));
+    }
+
+    public boolean isIp() {
+        return kind == Kind.IP;
+    }
+
+    @Override
+    public String toString() {
+        return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+    }
+}

@@ -1,0 +1,53 @@
+package io.meshkit.domain.services;
+
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerStatus;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a service needs to know of one of its peers. Most changes of a peer leave it equal.
+ *
+ * @param address null: the peer has no endpoint that fits
+ * @param subsets all that it matches; it belongs to the first
+ * @param absence why the peer takes no calls; empty if it does
+ */
+public record Instance(
+        String peerId,
+        @Nullable HostPort address,
+        Place place,
+        String clusterId,
+        List<String> subsets,
+        String absence,
+        boolean fit) {
+    public String subset() {
+        return subsets.isEmpty() ? "" : subsets.getFirst();
+    }
+
+    public boolean hasIp() {
+        return address != null && address.isIp();
+    }
+
+    /** Only of an instance that is given out. */
+    public HostPort target() {
+        return Objects.requireNonNull(address);
+    }
+
+    /** Why the peer takes no calls; empty if it does. */
+    public static String absence(Peer peer) {
+        if (peer.getStatus() != PeerStatus.PEER_STATUS_ALIVE) {
+            return word(peer.getStatus());
+        }
+        if (peer.getQuarantined()) {
+            return "quarantined";
+        }
+        return peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE ? "" : word(peer.getAdminState());
+    }
+
+    static String word(Enum<?> state) {
+        return state.name().substring(state.name().lastIndexOf('_') + 1).toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,159 @@
+package io.meshkit.domain.services;
+
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceFindingKind;
+import io.meshkit.v1.ServiceSubset;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A service at one moment: whom its calls go to. xDS, DNS and ResolveService all answer from this. Immutable. */
+public final class Resolution {
+    /** Envoy refuses more. */
+    private static final int PRIORITIES_MAX = 128;
+
+    private final Service service;
+    private final List<Instance> instances;
+    private final ClusterOrder clusters;
+    private final SortedMap<String, String> holders;
+    private final List<Instance> serving = new ArrayList<>();
+    private final TreeMap<String, LeftOut> leftOut = new TreeMap<>();
+
+    /** @param finding null: that is nobody's mistake */
+    public record LeftOut(String reason, @Nullable ServiceFindingKind finding) {}
+
+    /**
+     * @param instances in order of peer
+     * @param holders see {@link ServiceSources#holders}
+     */
+    public Resolution(
+            Service service, Collection<Instance> instances, ClusterOrder clusters, SortedMap<String, String> holders) {
+        this.service = service;
+        this.instances = List.copyOf(instances);
+        this.clusters = clusters;
+        this.holders = holders;
+        TreeSet<String> addresses = new TreeSet<>();
+        for (Instance instance : instances) {
+            LeftOut why = judge(instance, addresses);
+            if (why == null) {
+                serving.add(instance);
+            } else {
+                leftOut.put(instance.peerId(), why);
+            }
+        }
+    }
+
+    private @Nullable LeftOut judge(Instance instance, TreeSet<String> addresses) {
+        String absence = instance.absence().isEmpty() ? clusters.absence(instance.clusterId()) : instance.absence();
+        if (!absence.isEmpty()) {
+            return new LeftOut(absence, null);
+        }
+        if (service.getSubsetsCount() > 0 && instance.subsets().isEmpty()) {
+            return new LeftOut("in no subset", ServiceFindingKind.SERVICE_FINDING_KIND_SUBSET_GAP);
+        }
+        HostPort address = instance.address();
+        if (address == null) {
+            return badAddress("no " + (service.getTransport().isEmpty() ? "grpc or http2" : service.getTransport())
+                    + " endpoint");
+        }
+        if (address.kind() == HostPort.Kind.UNUSABLE) {
+            return badAddress("address cannot be called");
+        }
+        return addresses.add(address.toString()) ? null : badAddress("address of another peer");
+    }
+
+    private static LeftOut badAddress(String reason) {
+        return new LeftOut(reason, ServiceFindingKind.SERVICE_FINDING_KIND_BAD_ADDRESS);
+    }
+
+    public Service service() {
+        return service;
+    }
+
+    /** False: it is a role. */
+    public boolean hasRecord() {
+        return service.hasMeta();
+    }
+
+    /** All its peers, in order. */
+    public List<Instance> instances() {
+        return instances;
+    }
+
+    public ClusterOrder clusters() {
+        return clusters;
+    }
+
+    /** Null: the instance takes calls. */
+    public @Nullable LeftOut leftOut(Instance instance) {
+        return leftOut.get(instance.peerId());
+    }
+
+    /** Those that take calls, of whatever subset. */
+    public List<Instance> serving() {
+        return Collections.unmodifiableList(serving);
+    }
+
+    /** @param subset empty: for calls that name none */
+    public List<Instance> serving(String subset) {
+        return serving.stream()
+                .filter(instance -> subset.isEmpty()
+                        ? weight(instance.subset()) > 0
+                        : instance.subset().equals(subset))
+                .toList();
+    }
+
+    /** The names of its subsets; without any, all peers are in the one without a name. */
+    public List<String> subsets() {
+        return service.getSubsetsCount() == 0
+                ? List.of("")
+                : service.getSubsetsList().stream().map(ServiceSubset::getName).toList();
+    }
+
+    public int weight(String subset) {
+        for (ServiceSubset each : service.getSubsetsList()) {
+            if (each.getName().equals(subset)) {
+                return each.getWeight();
+            }
+        }
+        return 1;
+    }
+
+    /** The instances by priority, best first, for a client at that place. */
+    public List<List<Instance>> priorities(List<Instance> some, Place client) {
+        Comparator<Instance> nearness =
+                Comparator.comparingInt(instance -> client.distance(instance.place(), service.getLocality()));
+        TreeMap<Instance, List<Instance>> equals =
+                new TreeMap<>(Comparator.<Instance, Boolean>comparing(instance -> !instance.fit())
+                        .thenComparing(clusters.among(some, nearness)));
+        some.forEach(instance ->
+                equals.computeIfAbsent(instance, first -> new ArrayList<>()).add(instance));
+        return equals.values().stream().limit(PRIORITIES_MAX).toList();
+    }
+
+    SortedMap<String, String> holders() {
+        return holders;
+    }
+
+    /** The peer for each shard that can be reached. A holder is called also while it drains: nobody else can answer. */
+    public SortedMap<String, String> shardRoutes() {
+        TreeMap<String, String> routes = new TreeMap<>();
+        if (!holders.isEmpty() && holders.size() <= DomainLimits.ROUTED_SHARDS_MAX) {
+            routes.putAll(holders);
+            routes.values()
+                    .retainAll(instances.stream()
+                            .filter(Instance::hasIp)
+                            .map(Instance::peerId)
+                            .collect(Collectors.toCollection(TreeSet::new)));
+        }
+        return routes;
+    }
+}

@@ -1,0 +1,92 @@
+package io.meshkit.domain.services;
+
+import io.meshkit.api.PeerFitness;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.LabelSelector;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.Service;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Which peers belong to a service. Immutable. */
+public final class Selection {
+    /** Those that xDS clients speak, best first. */
+    static final List<String> TRANSPORTS = List.of("grpc", "http2");
+
+    private final Service service;
+    private final String role;
+    private final LabelSelector selector;
+    private final List<LabelSelector> subsets;
+
+    public Selection(Service service) {
+        this.service = service;
+        this.role = roleOf(service);
+        this.selector = parse(service.getLabelSelector());
+        this.subsets = service.getSubsetsList().stream()
+                .map(subset -> parse(subset.getLabelSelector()))
+                .toList();
+    }
+
+    public static Selection ofRole(String role) {
+        return new Selection(Service.newBuilder().setName(role).build());
+    }
+
+    /** Empty: any. */
+    static String roleOf(Service service) {
+        return service.getRole().isEmpty() && service.getLabelSelector().isBlank()
+                ? service.getName()
+                : service.getRole();
+    }
+
+    private static LabelSelector parse(String checked) {
+        return LabelSelector.parse("labelSelector", checked, new Check());
+    }
+
+    public Service service() {
+        return service;
+    }
+
+    /** Null: the peer does not belong to the service. */
+    public @Nullable Instance instance(Peer peer) {
+        Map<String, String> labels = peer.getMeta().getLabelsMap();
+        if (!(role.isEmpty() || role.equals(peer.getRole())) || !selector.matches(labels)) {
+            return null;
+        }
+        List<String> matched = new ArrayList<>();
+        for (int i = 0; i < subsets.size(); i++) {
+            String version = service.getSubsets(i).getMeshVersion();
+            if ((version.isEmpty() || version.equals(peer.getMeshVersion()))
+                    && subsets.get(i).matches(labels)) {
+                matched.add(service.getSubsets(i).getName());
+            }
+        }
+        return new Instance(
+                peer.getId(),
+                address(peer),
+                new Place(peer.getRegion(), peer.getZone()),
+                peer.getClusterId(),
+                List.copyOf(matched),
+                Instance.absence(peer),
+                PeerFitness.isFit(peer));
+    }
+
+    private @Nullable HostPort address(Peer peer) {
+        boolean any = service.getTransport().isEmpty();
+        for (String transport : any ? TRANSPORTS : List.of(service.getTransport())) {
+            for (PeerEndpoint endpoint : peer.getEndpointsList()) {
+                if (endpoint.getTransport().equals(transport)) {
+                    return address(endpoint);
+                }
+            }
+        }
+        return any && service.getPort() > 0 && peer.getEndpointsCount() > 0 ? address(peer.getEndpoints(0)) : null;
+    }
+
+    private HostPort address(PeerEndpoint endpoint) {
+        HostPort own = HostPort.of(endpoint.getAddress());
+        return service.getPort() == 0 ? own : new HostPort(own.host(), service.getPort(), own.kind());
+    }
+}

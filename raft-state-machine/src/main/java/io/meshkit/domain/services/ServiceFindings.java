@@ -1,0 +1,169 @@
+package io.meshkit.domain.services;
+
+import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_BAD_ADDRESS;
+import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_NO_ENDPOINTS;
+import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_NO_PEERS;
+import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_OVERLAP;
+import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_SUBSET_GAP;
+import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_UNROUTED_SHARDS;
+
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceFinding;
+import io.meshkit.v1.ServiceFindingKind;
+import io.meshkit.v1.ServiceSubset;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Says what is probably wrong with services. */
+public final class ServiceFindings {
+    private static final int NAMES_SHOWN = 3;
+
+    private final Resolution resolution;
+    private final Service service;
+    private final List<ServiceFinding> found = new ArrayList<>();
+
+    private ServiceFindings(Resolution resolution) {
+        this.resolution = resolution;
+        this.service = resolution.service();
+    }
+
+    /** What the service alone shows. */
+    public static List<ServiceFinding> of(Resolution resolution) {
+        ServiceFindings findings = new ServiceFindings(resolution);
+        if (resolution.instances().isEmpty()) {
+            findings.noPeers();
+        } else {
+            findings.endpoints();
+            findings.subsets();
+            findings.shards();
+        }
+        return findings.found;
+    }
+
+    /** By service, where records give out the same address. A role is meant to overlap with the records that pick from it. */
+    public static SortedMap<String, ServiceFinding> overlaps(Collection<Resolution> all) {
+        TreeMap<String, String> firstByAddress = new TreeMap<>();
+        TreeMap<String, TreeSet<String>> others = new TreeMap<>();
+        for (Resolution resolution : all.stream().filter(Resolution::hasRecord).toList()) {
+            String name = resolution.service().getName();
+            for (Instance instance : resolution.serving()) {
+                String first = firstByAddress.putIfAbsent(instance.target().toString(), name);
+                if (first != null) {
+                    others.computeIfAbsent(name, unused -> new TreeSet<>()).add(first);
+                    others.computeIfAbsent(first, unused -> new TreeSet<>()).add(name);
+                }
+            }
+        }
+        TreeMap<String, ServiceFinding> findings = new TreeMap<>();
+        others.forEach((name, with) -> findings.put(
+                name,
+                finding(
+                        SERVICE_FINDING_KIND_OVERLAP,
+                        "shares endpoints with " + some(with) + "; compare their selectors")));
+        return findings;
+    }
+
+    public static ServiceFinding finding(ServiceFindingKind kind, String message) {
+        return ServiceFinding.newBuilder().setKind(kind).setMessage(message).build();
+    }
+
+    /** The first few, and how many more there are. */
+    public static String some(Collection<String> names) {
+        String first = names.stream().limit(NAMES_SHOWN).collect(Collectors.joining(", "));
+        return names.size() <= NAMES_SHOWN ? first : first + " and " + (names.size() - NAMES_SHOWN) + " more";
+    }
+
+    private void noPeers() {
+        StringJoiner asked = new StringJoiner(" and ");
+        String role = Selection.roleOf(service);
+        if (!role.isEmpty()) {
+            asked.add("the role " + role);
+        }
+        if (!service.getLabelSelector().isBlank()) {
+            asked.add("the labels " + service.getLabelSelector());
+        }
+        add(SERVICE_FINDING_KIND_NO_PEERS, "no peer has " + asked);
+    }
+
+    private void endpoints() {
+        TreeMap<Resolution.LeftOut, List<String>> peers =
+                new TreeMap<>(Comparator.comparing(Resolution.LeftOut::reason));
+        for (Instance instance : resolution.instances()) {
+            Resolution.LeftOut why = resolution.leftOut(instance);
+            if (why != null) {
+                peers.computeIfAbsent(why, unused -> new ArrayList<>()).add(instance.peerId());
+            }
+        }
+        if (resolution.serving("").isEmpty()) {
+            StringJoiner reasons = new StringJoiner(", ", " (", ")").setEmptyValue("");
+            peers.forEach((why, ids) -> reasons.add(why.reason() + ": " + ids.size()));
+            add(SERVICE_FINDING_KIND_NO_ENDPOINTS, "no peer takes its calls" + reasons);
+        }
+        peers.forEach((why, ids) -> {
+            if (why.finding() != null) {
+                addFor(ids, why.finding(), "left out, " + why.reason());
+            }
+        });
+        addFor(
+                serving(instance -> !instance.hasIp()),
+                SERVICE_FINDING_KIND_BAD_ADDRESS,
+                "only in SRV records, as xDS and A records need an IP address");
+    }
+
+    private void subsets() {
+        addFor(
+                serving(instance -> instance.subsets().size() > 1),
+                SERVICE_FINDING_KIND_OVERLAP,
+                "several subsets match, and the first counts");
+        addFor(
+                service.getSubsetsList().stream()
+                        .filter(subset -> subset.getWeight() > 0)
+                        .map(ServiceSubset::getName)
+                        .filter(name -> resolution.serving(name).isEmpty())
+                        .toList(),
+                SERVICE_FINDING_KIND_SUBSET_GAP,
+                "subsets without endpoints, whose share goes to the others");
+    }
+
+    private void shards() {
+        if (service.getShardNamespace().isEmpty()) {
+            return;
+        }
+        TreeSet<String> shards = new TreeSet<>(resolution.holders().keySet());
+        String namespace = "namespace " + service.getShardNamespace();
+        if (shards.isEmpty()) {
+            add(SERVICE_FINDING_KIND_UNROUTED_SHARDS, namespace + " has no shards");
+        } else if (shards.size() > DomainLimits.ROUTED_SHARDS_MAX) {
+            add(
+                    SERVICE_FINDING_KIND_UNROUTED_SHARDS,
+                    namespace + " has more than " + DomainLimits.ROUTED_SHARDS_MAX
+                            + " shards, so none is routed; use the SDK's ShardRouter");
+        } else {
+            shards.removeAll(resolution.shardRoutes().keySet());
+            addFor(shards, SERVICE_FINDING_KIND_UNROUTED_SHARDS, "shards that no endpoint of the service holds");
+        }
+    }
+
+    private List<String> serving(Predicate<Instance> which) {
+        return resolution.serving().stream().filter(which).map(Instance::peerId).toList();
+    }
+
+    private void addFor(Collection<String> names, ServiceFindingKind kind, String what) {
+        if (!names.isEmpty()) {
+            add(kind, what + ": " + some(names));
+        }
+    }
+
+    private void add(ServiceFindingKind kind, String message) {
+        found.add(finding(kind, message));
+    }
+}

@@ -1,0 +1,89 @@
+package io.meshkit.domain.services;
+
+import static io.meshkit.domain.records.ServiceKind.SERVICE;
+
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.LabelSelector;
+import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.v1.DeleteServiceRequest;
+import io.meshkit.v1.PutServiceRequest;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceMutationResponse;
+import io.meshkit.v1.ServiceSubset;
+import java.util.List;
+import java.util.TreeSet;
+
+/** The verbs on services. */
+public final class ServiceHandlers {
+    private static final int PORT_MAX = 65_535;
+
+    private ServiceHandlers() {}
+
+    public static List<CommandHandler<?>> all() {
+        return List.of(
+                RecordHandler.creating(
+                        SERVICE,
+                        PutServiceRequest.getDefaultInstance(),
+                        ServiceMutationResponse.getDefaultInstance(),
+                        request -> SERVICE.ref(request.getService().getName()),
+                        (request, check) -> check(request.getService(), check),
+                        (work, request, current) -> Decision.put(request.getService())),
+                RecordHandler.changing(
+                        SERVICE,
+                        DeleteServiceRequest.getDefaultInstance(),
+                        ServiceMutationResponse.getDefaultInstance(),
+                        request -> SERVICE.ref(request.getName()),
+                        (request, check) -> ServiceNames.check("name", request.getName(), check),
+                        (work, request, current) -> Decision.remove()));
+    }
+
+    private static void check(Service service, Check check) {
+        ServiceNames.check("service.name", service.getName(), check);
+        LabelSelector.parse("service.labelSelector", service.getLabelSelector(), check);
+        TreeSet<String> names = new TreeSet<>();
+        check.meta("service.meta", service.getMeta())
+                .text("service.role", service.getRole())
+                .text("service.description", service.getDescription())
+                .optionalId("service.shardNamespace", service.getShardNamespace())
+                .knownOrUnset("service.locality", service.getLocality())
+                .that(
+                        service.getTransport().isEmpty() || Selection.TRANSPORTS.contains(service.getTransport()),
+                        "service.transport",
+                        "a service cannot have the transport " + Check.shown(service.getTransport()),
+                        "grpc or http2; or leave it out")
+                .that(
+                        service.getPort() >= 0 && service.getPort() <= PORT_MAX,
+                        "service.port",
+                        "the port is " + service.getPort(),
+                        "1–65535; or leave it out, for the port of each peer's endpoint")
+                .each(
+                        "service.subsets",
+                        service.getSubsetsCount(),
+                        i -> subset("service.subsets[" + i + "]", service.getSubsets(i), names, check))
+                .that(
+                        service.getSubsetsCount() == 0
+                                || service.getSubsetsList().stream().anyMatch(subset -> subset.getWeight() > 0),
+                        "service.subsets",
+                        "no subset has a weight, so none would get calls",
+                        "give at least one a weight above 0");
+    }
+
+    private static void subset(String field, ServiceSubset subset, TreeSet<String> names, Check check) {
+        ServiceNames.check(field + ".name", subset.getName(), check);
+        LabelSelector.parse(field + ".labelSelector", subset.getLabelSelector(), check);
+        check.text(field + ".meshVersion", subset.getMeshVersion())
+                .that(
+                        names.add(subset.getName()),
+                        field + ".name",
+                        "two subsets are called " + Check.shown(subset.getName()),
+                        "give each a name of its own")
+                .that(
+                        subset.getWeight() >= 0 && subset.getWeight() <= DomainLimits.SUBSET_WEIGHT_MAX,
+                        field + ".weight",
+                        "the weight is " + subset.getWeight(),
+                        "0–" + DomainLimits.SUBSET_WEIGHT_MAX);
+    }
+}

@@ -1,0 +1,80 @@
+package io.meshkit.domain.services;
+
+import static io.meshkit.domain.records.ServiceKind.SERVICE;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.records.ClusterKind;
+import io.meshkit.domain.records.PeerKind;
+import io.meshkit.domain.records.ShardKind;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.Service;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the records that services are made of. */
+public final class ServiceSources {
+    private ServiceSources() {}
+
+    /** Reads all peers. Null: there is no such record and no such role. */
+    public static @Nullable Resolution resolve(StoreView view, String name) {
+        Service record = SERVICE.get(view, SERVICE.ref(name));
+        Selection selection = record == null ? Selection.ofRole(name) : new Selection(record);
+        List<Instance> instances = new ArrayList<>();
+        forEach(
+                view,
+                PeerKind.PEER,
+                peer -> Optional.ofNullable(selection.instance(peer)).ifPresent(instances::add));
+        return record == null && instances.isEmpty()
+                ? null
+                : new Resolution(
+                        selection.service(),
+                        instances,
+                        clusters(view),
+                        holders(view, selection.service().getShardNamespace()));
+    }
+
+    public static ClusterOrder clusters(StoreView view) {
+        List<Cluster> clusters = new ArrayList<>();
+        forEach(view, ClusterKind.CLUSTER, clusters::add);
+        return new ClusterOrder(clusters);
+    }
+
+    /** The holder of each shard, empty where there is none. Stops at one shard more than can be routed. */
+    public static SortedMap<String, String> holders(StoreView view, String namespace) {
+        TreeMap<String, String> holders = new TreeMap<>();
+        if (!namespace.isEmpty()) {
+            scan(
+                    view,
+                    ShardKind.SHARD,
+                    ShardKind.namespacePrefix(namespace),
+                    DomainLimits.ROUTED_SHARDS_MAX + 1,
+                    shard -> holders.put(shard.getShardId(), shard.getHolder().getNodeId()));
+        }
+        return holders;
+    }
+
+    public static <T extends Message> void forEach(StoreView view, RecordKind<T> kind, Consumer<T> each) {
+        scan(view, kind, new byte[] {(byte) kind.tag()}, Integer.MAX_VALUE, each);
+    }
+
+    private static <T extends Message> void scan(
+            StoreView view, RecordKind<T> kind, byte[] prefix, int max, Consumer<T> each) {
+        try (Cursor cursor = view.scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
+            for (int i = 0; i < max && cursor.next(); i++) {
+                each.accept(Bytes.parse(kind.parser(), cursor.value()));
+            }
+        }
+    }
+}

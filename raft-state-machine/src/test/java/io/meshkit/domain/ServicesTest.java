@@ -1,0 +1,214 @@
+package io.meshkit.domain;
+
+import static io.meshkit.v1.ClusterState.CLUSTER_STATE_ACTIVE;
+import static io.meshkit.v1.ClusterState.CLUSTER_STATE_DRAINING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.FailoverMode;
+import io.meshkit.v1.FailoverPolicy;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.PeerHealth;
+import io.meshkit.v1.PutServiceRequest;
+import io.meshkit.v1.ResolveServiceRequest;
+import io.meshkit.v1.ResolveServiceResponse;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceFinding;
+import io.meshkit.v1.ServiceLocality;
+import io.meshkit.v1.ServiceSubset;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ServicesTest {
+    private final Registry registry = new Registry().atNewestLevel();
+    private int peers;
+
+    @AfterEach
+    void close() {
+        registry.close();
+    }
+
+    private Peer.Builder peer(String id) {
+        return peer(id, "grpc", "10.0.0." + ++peers + ":80");
+    }
+
+    private static Peer.Builder peer(String id, String transport, String address) {
+        return Peer.newBuilder()
+                .setId(id)
+                .setRole("orders")
+                .addEndpoints(PeerEndpoint.newBuilder().setTransport(transport).setAddress(address));
+    }
+
+    private static Service.Builder orders() {
+        return Service.newBuilder().setName("orders");
+    }
+
+    private static ServiceSubset.Builder subset(String name, int weight) {
+        return ServiceSubset.newBuilder().setName(name).setWeight(weight);
+    }
+
+    private static Message request(Object what) {
+        return switch (what) {
+            case Peer.Builder peer -> Make.register(peer.build());
+            case Cluster.Builder cluster -> Make.create(cluster.build());
+            case Service.Builder service ->
+                PutServiceRequest.newBuilder().setService(service).build();
+            default -> (Message) what;
+        };
+    }
+
+    private void given(Object... all) {
+        for (Object each : all) {
+            assertThat(registry.mutate(request(each)).error()).as("%s", each).isNull();
+        }
+    }
+
+    private ResolveServiceResponse resolve(String region, String zone) {
+        return registry.query(
+                ResolveServiceRequest.newBuilder()
+                        .setName("orders")
+                        .setRegion(region)
+                        .setZone(zone)
+                        .build(),
+                ResolveServiceResponse.class);
+    }
+
+    private String order(String region, String zone) {
+        return resolve(region, zone).getEndpointsList().stream()
+                .map(each ->
+                        each.getPeerId() + "=" + (each.getLeftOut().isEmpty() ? each.getPriority() : each.getLeftOut()))
+                .collect(Collectors.joining(" "));
+    }
+
+    private Stream<String> findings() {
+        return resolve("", "").getFindingsList().stream().map(ServiceFinding::getMessage);
+    }
+
+    @Test
+    void role_isAService_ofThoseWhoTakeCalls() {
+        assertThat(registry.refused(ResolveServiceRequest.newBuilder()
+                                .setName("orders")
+                                .build())
+                        .getMessage())
+                .contains("no service and no role");
+        given(
+                peer("a").setHealth(PeerHealth.newBuilder().setErrorRate(0.5)),
+                peer("b"),
+                peer("c"),
+                peer("d"),
+                peer("e"),
+                peer("f").setRole("other"));
+        given(Make.cordon("c"), Make.drain("d"), Make.leave("e", 0));
+
+        assertThat(order("", "")).isEqualTo("b=0 a=1 c=cordoned d=draining e=left");
+        assertThat(findings()).isEmpty();
+
+        given(Make.cordon("a"), Make.cordon("b"));
+        assertThat(findings()).containsExactly("no peer takes its calls (cordoned: 3, draining: 1, left: 1)");
+    }
+
+    @Test
+    void priorities_followTheDescriptors() {
+        given(
+                Make.descriptor("ap").setPriority(900),
+                Make.descriptor("us").setPriority(1),
+                Make.descriptor("sa").setPriority(5));
+        given(Make.descriptor("eu")
+                .setState(CLUSTER_STATE_ACTIVE)
+                .setPriority(7)
+                .setFailoverPolicy(FailoverPolicy.newBuilder()
+                        .setMode(FailoverMode.FAILOVER_MODE_MANUAL)
+                        .addTargets("us")));
+        Stream.of("ap", "eu", "sa", "us").forEach(id -> given(peer(id).setClusterId(id)));
+        given(peer("none"));
+        assertThat(order("", "")).isEqualTo("eu=0 none=0 us=1 ap=2 sa=3");
+
+        given(Make.promote("us"), Make.demote("eu"), Make.state("sa", CLUSTER_STATE_DRAINING));
+        assertThat(order("", "")).isEqualTo("none=0 us=0 ap=1 eu=2 sa=cluster draining");
+    }
+
+    @Test
+    void locality_countsOnlyIfTheServiceSaysSo() {
+        given(
+                peer("far").setRegion("us").setZone("a"),
+                peer("here").setRegion("eu").setZone("a"),
+                peer("near").setRegion("eu").setZone("b"));
+        assertThat(order("eu", "a")).isEqualTo("far=0 here=0 near=0");
+
+        given(orders().setLocality(ServiceLocality.SERVICE_LOCALITY_REGION));
+        assertThat(order("eu", "a")).isEqualTo("here=0 near=0 far=1");
+
+        given(orders().setLocality(ServiceLocality.SERVICE_LOCALITY_ZONE));
+        assertThat(order("eu", "a")).isEqualTo("here=0 near=1 far=2");
+        assertThat(order("", "")).isEqualTo("far=0 here=0 near=0");
+    }
+
+    @Test
+    void addresses_thatClientsWouldRefuse_areNamed() {
+        given(
+                peer("a", "grpc", "[::1]:80"),
+                peer("b", "http2", "[0::01]:80"),
+                peer("c", "grpc", "0.0.0.0:80"),
+                peer("d", "http3", "10.0.0.1:80"),
+                peer("e", "grpc", "host:80"));
+        assertThat(findings())
+                .containsExactly(
+                        "left out, address cannot be called: c",
+                        "left out, address of another peer: b",
+                        "left out, no grpc or http2 endpoint: d",
+                        "only in SRV records, as xDS and A records need an IP address: e");
+
+        given(Make.leave("a", 0), orders().setPort(81));
+        assertThat(order("", "")).startsWith("b=0 d=0 e=0 a=left");
+        assertThat(resolve("", "").getEndpoints(1).getAddress()).isEqualTo("10.0.0.1:81");
+    }
+
+    @Test
+    void selectors_thatMissOrOverlap_areNamed() {
+        given(
+                peer("a").setMeshVersion("1"),
+                peer("b").setMeshVersion("2"),
+                Make.label("a", "canary", "yes"),
+                orders().setLabelSelector("canray"));
+        assertThat(findings()).containsExactly("no peer has the labels canray");
+
+        given(
+                orders().addSubsets(subset("old", 9).setMeshVersion("1"))
+                        .addSubsets(subset("canary", 1).setLabelSelector("canary"))
+                        .setShardNamespace("n"),
+                Make.shard("n", "s", "a"));
+        assertThat(findings())
+                .containsExactly(
+                        "left out, in no subset: b",
+                        "several subsets match, and the first counts: a",
+                        "subsets without endpoints, whose share goes to the others: canary",
+                        "shards that no endpoint of the service holds: s");
+    }
+
+    @Test
+    void malformedService_isRefusedByItsField() {
+        Map.of(
+                        "name",
+                        orders().setName("Orders"),
+                        "labelSelector",
+                        orders().setLabelSelector("a in"),
+                        "port",
+                        orders().setPort(65_536),
+                        "transport",
+                        orders().setTransport("http3"),
+                        "subsets",
+                        orders().addSubsets(subset("a", 0)),
+                        "subsets[0].weight",
+                        orders().addSubsets(subset("a", 1_001)),
+                        "subsets[1].name",
+                        orders().addSubsets(subset("a", 1)).addSubsets(subset("a", 1)))
+                .forEach((field, service) -> assertThat(
+                                registry.mutate(request(service)).error().getField())
+                        .isEqualTo("service." + field));
+    }
+}
