@@ -39,6 +39,7 @@
     <module>client-sdk/spring-boot-starter</module>
     <module>client-sdk/micrometer</module>
     <module>client-sdk/opentelemetry</module>
+    <module>client-sdk/grpc-xds</module>
     <module>client-sdk/bom</module>
     <module>server/process</module>
     <module>server</module>
@@ -84,7 +85,9 @@
     <assertj.version>3.27.7</assertj.version>
     <axe-core.version>4.6.3</axe-core.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
+    <envoy-api.version>1.0.49</envoy-api.version>
     <errorprone.version>2.42.0</errorprone.version>
     <flupke.version>0.9.4</flupke.version>
     <grpc.version>1.85.1</grpc.version>
@@ -334,6 +337,24 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose-jwt.version}</version>
+      </dependency>
+
+      <!-- Service discovery -->
+      <dependency>
+        <groupId>io.envoyproxy.controlplane</groupId>
+        <artifactId>api</artifactId>
+        <version>${envoy-api.version}</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
       </dependency>
 
       <!-- Operations -->

@@ -76,6 +76,11 @@
       <artifactId>snakeyaml</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- Last: it has old copies of other libraries' classes (server/envoy-classes.txt). -->
+      <groupId>io.envoyproxy.controlplane</groupId>
+      <artifactId>api</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

@@ -207,6 +207,10 @@
                 <unsign jar="bcpkix-jdk18on-${bouncycastle.version}.jar"/>
                 <unsign jar="bcprov-jdk18on-${bouncycastle.version}.jar"/>
                 <unsign jar="bcutil-jdk18on-${bouncycastle.version}.jar"/>
+                <move file="${project.build.directory}/dist/lib/api-${envoy-api.version}.jar" tofile="${project.build.directory}/envoy.zip"/>
+                <zip destfile="${project.build.directory}/dist/lib/api-${envoy-api.version}.jar" modificationtime="${ant.time}">
+                  <zipfileset src="${project.build.directory}/envoy.zip" includesfile="${maven.multiModuleProjectDirectory}/server/envoy-classes.txt"/>
+                </zip>
                 <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
                 <copy file="${maven.multiModuleProjectDirectory}/omnirelay" todir="${project.build.directory}/dist/bin"/>
                 <chmod file="${project.build.directory}/dist/bin/omnirelay" perm="755"/>

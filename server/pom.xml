@@ -137,6 +137,15 @@
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-client-sdk</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dnsjava</groupId>
+      <artifactId>dnsjava</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Last: it has old copies of other libraries' classes (server/envoy-classes.txt). -->
+      <groupId>io.envoyproxy.controlplane</groupId>
+      <artifactId>api</artifactId>
+    </dependency>
   </dependencies>
 
   <build>

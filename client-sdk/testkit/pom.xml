@@ -41,6 +41,17 @@
       <scope>runtime</scope>
       <optional>true</optional>
     </dependency>
+    <dependency>
+      <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-grpc-xds</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-xds</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -57,8 +68,8 @@
             </goals>
             <configuration>
               <includeScope>runtime</includeScope>
-              <!-- What a registry in memory does not need: Raft, a store on the disk, and what is only this module's. -->
-              <excludeGroupIds>org.apache.ratis,org.rocksdb,org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian</excludeGroupIds>
+              <!-- What a registry in memory does not need: Raft, a store on the disk, DNS, and what is only this module's. -->
+              <excludeGroupIds>org.apache.ratis,org.rocksdb,dnsjava,org.junit.jupiter,org.junit.platform,org.opentest4j,org.apiguardian</excludeGroupIds>
               <outputDirectory>${server}/lib</outputDirectory>
               <overWriteSnapshots>true</overWriteSnapshots>
             </configuration>
@@ -114,6 +125,10 @@
                 <delete>
                   <fileset dir="${server}/lib" includes="netty-*-linux-*.jar,bc*-jdk*.jar"/>
                 </delete>
+                <move file="${server}/lib/api-${envoy-api.version}.jar" tofile="${project.build.directory}/envoy.zip"/>
+                <zip destfile="${server}/lib/api-${envoy-api.version}.jar" modificationtime="${ant.time}">
+                  <zipfileset src="${project.build.directory}/envoy.zip" includesfile="${maven.multiModuleProjectDirectory}/server/envoy-classes.txt"/>
+                </zip>
                 <mkdir dir="${resources}"/>
                 <!-- Jars are compressed already. -->
                 <zip destfile="${resources}/server.zip" basedir="${server}" compress="false" update="false"

@@ -31,11 +31,15 @@ import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.PutRoleRequest;
+import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.RegisterWorkerRequest;
 import io.meshkit.v1.Role;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceLocality;
+import io.meshkit.v1.ServiceSubset;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.UpdateClusterRequest;
 import io.meshkit.v1.UpsertShardRequest;
@@ -271,6 +275,23 @@ class BackupTest {
                 .build());
         make(PutRebalancePolicyRequest.newBuilder()
                 .setRebalancePolicy(RebalancePolicy.newBuilder().setNamespace("n-1"))
+                .build());
+        make(PutServiceRequest.newBuilder()
+                .setService(Service.newBuilder()
+                        .setName("orders")
+                        .setMeta(meta())
+                        .setRole("worker")
+                        .setLabelSelector("tier=gold")
+                        .setTransport("grpc")
+                        .setPort(8443)
+                        .setLocality(ServiceLocality.SERVICE_LOCALITY_ZONE)
+                        .setShardNamespace("n-0")
+                        .setDescription("all fields")
+                        .addSubsets(ServiceSubset.newBuilder()
+                                .setName("v1")
+                                .setMeshVersion("1.0")
+                                .setLabelSelector("a")
+                                .setWeight(9)))
                 .build());
         make(RegisterWorkerRequest.newBuilder()
                 .setWorker(Worker.newBuilder().setNamespace("n-1").setNodeId("p-0"))

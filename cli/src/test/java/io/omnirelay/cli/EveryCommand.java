@@ -62,6 +62,7 @@ final class EveryCommand {
             "quorum init --data FILE --host a",
             "quorum join n --data FILE --server localhost:1",
             "quorum train --data FILE",
+            "mesh services bootstrap grpc-java",
             "mesh whoami",
             "quorum link --data FILE",
             "mesh clusters failback --yes",

@@ -18,6 +18,7 @@ import io.meshkit.server.compat.ControlServices;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.console.ConsoleFiles;
+import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.leases.LeaseRights;
 import io.meshkit.server.leases.LeaseVerbs;
 import io.meshkit.server.leases.LessorThread;
@@ -53,6 +54,7 @@ import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchVerbs;
+import io.meshkit.server.xds.XdsService;
 import io.meshkit.v1.SeedAccessRequest;
 import io.omnirelay.transport.Route;
 import java.io.IOException;
@@ -148,7 +150,8 @@ final class ClientService {
                 requestTimeoutMs);
         Admission admission = new Admission(
                 live.value("admission", now -> AdmissionLimits.of(now.admission())), System::nanoTime, node.metrics());
-        NodeVerbs nodeVerbs = nodeVerbs(others, reads, admission);
+        DiscoveryParts discovery = DiscoveryParts.start(node, clients, answers.barrier());
+        NodeVerbs nodeVerbs = nodeVerbs(others, reads, admission, discovery.statuses());
         Services services = new Services(mutations(), reads, nodeVerbs, watches::bind, requestTimeoutMs);
         ControlServices compatible =
                 new ControlServices(reads, nodeVerbs, watches, config.node(), InstantSource.system());
@@ -173,10 +176,14 @@ final class ClientService {
                         "client ports",
                         ClientEndpoints.start(
                                 live,
-                                Stream.concat(services.bind().stream(), compatible.bind(services).stream())
+                                Stream.of(
+                                                services.bind(),
+                                                compatible.bind(services),
+                                                List.of(discovery.xds().bind()))
+                                        .flatMap(List::stream)
                                         .toList(),
                                 clients.gate(),
-                                new AccessInterceptor(authenticator, Contract.rules()),
+                                new AccessInterceptor(authenticator, XdsService.withRules(Contract.rules())),
                                 node.tracing(),
                                 new RequestObserver(
                                         node.metrics(),
@@ -188,6 +195,7 @@ final class ClientService {
                                 new TransportMetrics(node.metrics()),
                                 node.executor()));
         node.closing().add("watches", clients.hub());
+        node.closing().add("xDS streams", discovery.xds());
         node.measure(node.certificates().watch("clients", config.clientTlsFiles(), false, endpoints::use));
         if (config.tlsReloadIntervalMs() > 0) {
             node.certificates().start(Duration.ofMillis(config.tlsReloadIntervalMs()));
@@ -260,7 +268,7 @@ final class ClientService {
                 node.version());
     }
 
-    private NodeVerbs nodeVerbs(Others others, Reads reads, Admission admission) {
+    private NodeVerbs nodeVerbs(Others others, Reads reads, Admission admission, ServiceStatuses services) {
         return new NodeVerbs(
                 replica,
                 answers.status(),
@@ -289,6 +297,7 @@ final class ClientService {
                                 .handlers(),
                         new AccessVerbs(reads, clients.access()).handlers(),
                         replication().handlers(),
+                        services.handlers(),
                         new ReloadVerbs(config.node(), reloader).handlers(),
                         new CapacityVerbs(
                                         replica,

@@ -6,6 +6,7 @@ import io.meshkit.server.access.DenialBook;
 import io.meshkit.server.access.Denials;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.discovery.Discovery;
 import io.meshkit.server.leases.LeaseMetrics;
 import io.meshkit.server.leases.LeaseSettings;
 import io.meshkit.server.leases.Lessor;
@@ -42,7 +43,8 @@ record ClientState(
         WatchHub hub,
         Lessor lessor,
         Rebalancer rebalancer,
-        Regions regions) {
+        Regions regions,
+        Discovery discovery) {
 
     /** @throws ConfigException if the host's transport policy is not valid */
     static ClientState of(NodeContext node, Replica replica, AppliedEntries entries) throws ConfigException {
@@ -83,7 +85,9 @@ record ClientState(
         leaseMetrics.register(lessor::counts);
         Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica);
         Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config));
-        List.of(livePolicy, access, hub, lessor, rebalancer, regions).forEach(part -> entries.tell(part, replica));
+        Discovery discovery = new Discovery(replica);
+        List.of(livePolicy, access, hub, lessor, rebalancer, regions, discovery)
+                .forEach(part -> entries.tell(part, replica));
         return new ClientState(
                 gate,
                 policyMetrics,
@@ -95,7 +99,8 @@ record ClientState(
                 hub,
                 lessor,
                 rebalancer,
-                regions);
+                regions,
+                discovery);
     }
 
     private static LeaseSettings leases(ServerConfig.Leases leases) {

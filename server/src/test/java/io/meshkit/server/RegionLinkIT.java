@@ -31,6 +31,7 @@ import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.RejoinRegionRequest;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.Service;
 import io.meshkit.v1.StartReplicationRequest;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactionServiceGrpc;
@@ -91,6 +92,26 @@ class RegionLinkIT {
                 .isEqualTo("us");
         us.node.pass(Duration.ofHours(2));
         until(() -> eu.client.peers().get("a").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
+    }
+
+    @Test
+    void service_isGivenOutByTheFollower() throws Exception {
+        join();
+        caughtUp();
+        assertThat(us.client.services().status("")).isEmpty();
+
+        eu.client
+                .services()
+                .put(
+                        Service.newBuilder()
+                                .setName("all")
+                                .setLabelSelector("!none")
+                                .build(),
+                        WHY);
+        register(eu, "a");
+        caughtUp();
+
+        assertThat(us.client.services().status("all").getFirst().getPeers()).isOne();
     }
 
     @Test

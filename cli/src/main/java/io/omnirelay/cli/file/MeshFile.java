@@ -176,7 +176,7 @@ public final class MeshFile implements AutoCloseable {
     /** The field by which people name a record of the kind. */
     private static String identity(RecordKind kind) {
         return switch (kind) {
-            case CONFIG, ROLE, ISSUING_POLICY -> "name";
+            case CONFIG, SERVICE, ROLE, ISSUING_POLICY -> "name";
             case QUOTA, REBALANCE_POLICY -> "namespace";
             default -> "id";
         };

@@ -25,6 +25,7 @@ import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.Revocation;
 import io.meshkit.v1.Role;
+import io.meshkit.v1.Service;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.Worker;
 import io.meshkit.v1.WorkloadCertificate;
@@ -45,6 +46,7 @@ public enum RecordKind {
     QUOTA("quotas", NamespaceQuota.getDefaultInstance(), Set.of()),
     /** After the shards: from then on they may move. */
     REBALANCE_POLICY("rebalancePolicies", RebalancePolicy.getDefaultInstance(), Set.of()),
+    SERVICE("services", Service.getDefaultInstance(), Set.of()),
     ROLE("roles", Role.getDefaultInstance(), Set.of()),
     BINDING("bindings", Binding.getDefaultInstance(), Set.of()),
     ISSUING_POLICY("issuingPolicies", IssuingPolicy.getDefaultInstance(), Set.of()),
@@ -117,6 +119,7 @@ public enum RecordKind {
             case Shard shard -> shard.getNamespace() + "/" + shard.getShardId();
             case ConfigDocument config -> config.getName();
             case Leadership scope -> scope.getScope();
+            case Service service -> service.getName();
             case Role role -> role.getName();
             case Binding binding -> binding.getId();
             case AccessToken token -> token.getId();

@@ -73,6 +73,7 @@ final class ExportCommand implements Callable<Integer> {
             if (only == null && QuorumLevel.isFirst(session, false)) {
                 // There can be none, and a member of the first release has no verb for them.
                 kinds.remove(RecordKind.REBALANCE_POLICY);
+                kinds.remove(RecordKind.SERVICE);
             }
             if (kinds.contains(RecordKind.BINDING)) {
                 regions = Regions.listIfAny(session).getRegionsList();

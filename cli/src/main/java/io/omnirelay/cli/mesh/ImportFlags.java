@@ -31,7 +31,7 @@ final class ImportFlags {
             split = ",",
             paramLabel = "KIND",
             description = "Records of these kinds only: clusters, peers, shards, config, quotas,"
-                    + " rebalancePolicies, roles, bindings, issuingPolicies, policies.")
+                    + " rebalancePolicies, services, roles, bindings, issuingPolicies, policies.")
     @Nullable
     List<String> only;
 

@@ -34,6 +34,7 @@ public final class MeshCommand {
     /** The commands below it. */
     public static final List<Class<?>> COMMANDS = List.of(
             PeersCommand.class,
+            ServicesCommand.class,
             ClustersCommand.class,
             ReplicationCommand.class,
             ShardsCommand.class,
@@ -359,6 +360,7 @@ public final class MeshCommand {
             case io.meshkit.v1.IssuingPolicy policy -> one(BootstrapTexts.POLICIES, policy);
             case io.meshkit.v1.JoinToken token -> one(BootstrapTexts.tokens(() -> changedMs(token.getMeta())), token);
             case io.meshkit.v1.NamespaceQuota quota -> one(QuotasCommand.QUOTAS, quota);
+            case io.meshkit.v1.Service service -> one(ServiceTexts.SERVICES, service);
             case io.meshkit.v1.Worker worker -> one(WorkersCommand.WORKERS, worker);
             case io.meshkit.v1.RebalancePolicy policy -> one(RebalanceTexts.POLICIES, policy);
             case io.meshkit.v1.RebalancePlan plan -> one(RebalanceTexts.PLANS, plan);

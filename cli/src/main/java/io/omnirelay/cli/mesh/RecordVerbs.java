@@ -16,6 +16,7 @@ import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.CreateClusterRequest;
+import io.meshkit.v1.DiscoveryServiceGrpc;
 import io.meshkit.v1.GetActionPolicyRequest;
 import io.meshkit.v1.GetBindingRequest;
 import io.meshkit.v1.GetClusterRequest;
@@ -25,6 +26,7 @@ import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetQuotaRequest;
 import io.meshkit.v1.GetRebalancePolicyRequest;
 import io.meshkit.v1.GetRoleRequest;
+import io.meshkit.v1.GetServiceRequest;
 import io.meshkit.v1.GetShardRequest;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssuingPolicy;
@@ -37,6 +39,7 @@ import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListQuotasRequest;
 import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.ListRolesRequest;
+import io.meshkit.v1.ListServicesRequest;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.NamespaceQuota;
@@ -50,12 +53,14 @@ import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
 import io.meshkit.v1.PutRoleRequest;
+import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.QuotaServiceGrpc;
 import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RebalanceServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.Role;
+import io.meshkit.v1.Service;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardServiceGrpc;
 import io.meshkit.v1.TransactionServiceGrpc;
@@ -81,6 +86,7 @@ final class RecordVerbs {
             ShardServiceGrpc.getServiceDescriptor(),
             ConfigServiceGrpc.getServiceDescriptor(),
             QuotaServiceGrpc.getServiceDescriptor(),
+            DiscoveryServiceGrpc.getServiceDescriptor(),
             RebalanceServiceGrpc.getServiceDescriptor(),
             AccessServiceGrpc.getServiceDescriptor(),
             BootstrapServiceGrpc.getServiceDescriptor(),
@@ -141,6 +147,8 @@ final class RecordVerbs {
                 PutRebalancePolicyRequest.newBuilder()
                         .setRebalancePolicy(policy)
                         .build();
+            case Service service ->
+                PutServiceRequest.newBuilder().setService(service).build();
             case Role role -> PutRoleRequest.newBuilder().setRole(role).build();
             case Binding binding ->
                 GrantAccessRequest.newBuilder().setBinding(binding).build();
@@ -189,6 +197,8 @@ final class RecordVerbs {
                 GetRebalancePolicyRequest.newBuilder()
                         .setNamespace(policy.getNamespace())
                         .build();
+            case Service service ->
+                GetServiceRequest.newBuilder().setName(service.getName()).build();
             case Role role ->
                 GetRoleRequest.newBuilder().setName(role.getName()).build();
             case Binding binding ->
@@ -252,6 +262,7 @@ final class RecordVerbs {
             case CONFIG -> ListConfigRequest.getDefaultInstance();
             case QUOTA -> ListQuotasRequest.getDefaultInstance();
             case REBALANCE_POLICY -> ListRebalancePoliciesRequest.getDefaultInstance();
+            case SERVICE -> ListServicesRequest.getDefaultInstance();
             case ROLE -> ListRolesRequest.getDefaultInstance();
             case BINDING -> ListBindingsRequest.getDefaultInstance();
             case ISSUING_POLICY -> ListIssuingPoliciesRequest.getDefaultInstance();

@@ -157,6 +157,10 @@ public final class Session implements AutoCloseable {
                 .build();
     }
 
+    ClientContext context() {
+        return context;
+    }
+
     public MeshKitClient client() {
         return client;
     }

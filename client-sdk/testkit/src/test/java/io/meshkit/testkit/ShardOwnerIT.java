@@ -34,7 +34,7 @@ class ShardOwnerIT {
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
 
     /** What a process was told. */
-    private static final class Told implements ShardHandler {
+    static final class Told implements ShardHandler {
         private final BlockingQueue<OwnedShard> got = new LinkedBlockingQueue<>();
         private final BlockingQueue<OwnedShard> lost = new LinkedBlockingQueue<>();
 

@@ -58,7 +58,9 @@ public record ServerConfig(
         Denials denials,
         @Nullable Jwt jwt,
         Bootstrap bootstrap,
-        @Nullable Tls replication) {
+        @Nullable Tls replication,
+        Xds xds,
+        @Nullable Dns dns) {
     private static final Pattern ORIGIN = Pattern.compile("\\*|[A-Za-z][A-Za-z0-9+.-]*://[^/?#@,\\s]+");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
@@ -170,6 +172,10 @@ public record ServerConfig(
 
     public record Traces(URI endpoint, long sampledPerMillion) {}
 
+    public record Xds(long streamsMax, long staleMsMax) {}
+
+    public record Dns(String host, int port, String domain, long ttlSeconds, long staleMsMax) {}
+
     public record Log(String level, Path directory, long fileBytesMax, int filesMax) {}
 
     public ServerConfig {
@@ -227,7 +233,9 @@ public record ServerConfig(
                 DenialSettings.of(values),
                 AuthenticationSettings.of(values, problems),
                 BootstrapSettings.of(values, problems),
-                ReplicationSettings.of(values, problems));
+                ReplicationSettings.of(values, problems),
+                DiscoverySettings.xds(values),
+                DiscoverySettings.dns(values, problems));
         config.check(problems);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);

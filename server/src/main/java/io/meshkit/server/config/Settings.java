@@ -34,7 +34,9 @@ public final class Settings {
             "denials",
             "authentication",
             "bootstrap",
-            "replication");
+            "replication",
+            "xds",
+            "dns");
 
     public static final List<Setting> ALL = Stream.of(
                     NodeSettings.ALL,
@@ -51,7 +53,8 @@ public final class Settings {
                     DenialSettings.ALL,
                     AuthenticationSettings.ALL,
                     BootstrapSettings.ALL,
-                    ReplicationSettings.ALL)
+                    ReplicationSettings.ALL,
+                    DiscoverySettings.ALL)
             .flatMap(List::stream)
             .toList();
 

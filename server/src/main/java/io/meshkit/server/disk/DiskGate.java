@@ -139,6 +139,7 @@ public final class DiskGate {
                     DELETE_CLUSTER,
                     DELETE_SHARD,
                     DELETE_CONFIG,
+                    DELETE_SERVICE,
                     DELETE_LEADERSHIP,
                     RESIGN,
                     DELETE_ROLE,

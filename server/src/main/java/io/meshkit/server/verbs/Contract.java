@@ -8,6 +8,7 @@ import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.DiscoveryServiceGrpc;
 import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.OwnershipServiceGrpc;
@@ -54,6 +55,7 @@ public final class Contract {
             BootstrapServiceGrpc.getServiceDescriptor(),
             PolicyServiceGrpc.getServiceDescriptor(),
             QuotaServiceGrpc.getServiceDescriptor(),
+            DiscoveryServiceGrpc.getServiceDescriptor(),
             OwnershipServiceGrpc.getServiceDescriptor(),
             RebalanceServiceGrpc.getServiceDescriptor(),
             SnapshotServiceGrpc.getServiceDescriptor(),

@@ -15,6 +15,7 @@ import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.leases.LeaseVerbs;
 import io.meshkit.server.members.MemberVerbs;
 import io.meshkit.server.reload.ReloadVerbs;
@@ -101,6 +102,7 @@ class ContractTest {
         all.putAll(new ReplicationVerbs(null, null, null, null).handlers());
         all.putAll(new CapacityVerbs(replica, null, null, null, () -> 0, () -> 0).handlers());
         all.putAll(new ReloadVerbs("n", null).handlers());
+        all.putAll(new ServiceStatuses("n", null, null, null).handlers());
         return all;
     }
 

@@ -1,0 +1,115 @@
+package io.meshkit.client.xds;
+
+import io.grpc.Attributes;
+import io.grpc.EquivalentAddressGroup;
+import io.grpc.NameResolver;
+import io.grpc.NameResolverProvider;
+import io.grpc.Status;
+import io.grpc.StatusOr;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Resolves {@code meshkit:///HOST:PORT,HOST:PORT} to the nodes of a quorum. With a list of xDS servers instead, gRPC would stay
+ * with a dead one for as long as it has all its resources.
+ */
+public final class QuorumResolverProvider extends NameResolverProvider {
+    private static final String SCHEME = "meshkit";
+
+    /** Each new stream goes to the next node: one that is cut off from the others still takes connections. */
+    private static final Map<String, ?> IN_TURN =
+            Map.of("loadBalancingConfig", List.of(Map.of("round_robin", Map.of())));
+
+    @Override
+    public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+        if (!SCHEME.equals(target.getScheme())) {
+            return null;
+        }
+        List<URI> nodes = Stream.of(
+                        String.valueOf(target.getPath()).replaceFirst("/", "").split(",", -1))
+                .map(node -> URI.create("//" + node + "/"))
+                .toList();
+        if (nodes.stream().anyMatch(node -> node.getHost() == null || node.getPort() < 1 || node.getPort() > 65_535)) {
+            throw new IllegalArgumentException(target + " is not meshkit:///HOST:PORT,HOST:PORT");
+        }
+        return new Nodes(nodes, args);
+    }
+
+    @Override
+    public String getDefaultScheme() {
+        return SCHEME;
+    }
+
+    @Override
+    protected boolean isAvailable() {
+        return true;
+    }
+
+    /** Below that of DNS, which stays the resolver for targets without a scheme. */
+    @Override
+    protected int priority() {
+        return 0;
+    }
+
+    private static final class Nodes extends NameResolver {
+        private final List<URI> nodes;
+        private final NameResolver.Args args;
+        private NameResolver.@Nullable Listener2 listener;
+
+        Nodes(List<URI> nodes, NameResolver.Args args) {
+            this.nodes = nodes;
+            this.args = args;
+        }
+
+        @Override
+        public String getServiceAuthority() {
+            return nodes.get(0).getAuthority();
+        }
+
+        @Override
+        public void start(Listener2 told) {
+            listener = told;
+            refresh();
+        }
+
+        @Override
+        public void refresh() {
+            Listener2 told = Objects.requireNonNull(listener);
+            Objects.requireNonNull(args.getOffloadExecutor()).execute(() -> {
+                List<EquivalentAddressGroup> found =
+                        nodes.stream().flatMap(Nodes::lookUp).toList();
+                if (found.isEmpty()) {
+                    told.onError(Status.UNAVAILABLE.withDescription("no node's name resolves: " + nodes));
+                } else {
+                    told.onResult(ResolutionResult.newBuilder()
+                            .setAddressesOrError(StatusOr.fromValue(found))
+                            .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(IN_TURN))
+                            .build());
+                }
+            });
+        }
+
+        private static Stream<EquivalentAddressGroup> lookUp(URI node) {
+            // Each node's certificate has its own name.
+            Attributes name = Attributes.newBuilder()
+                    .set(EquivalentAddressGroup.ATTR_AUTHORITY_OVERRIDE, node.getAuthority())
+                    .build();
+            try {
+                return Stream.of(InetAddress.getAllByName(node.getHost()))
+                        .map(ip -> new EquivalentAddressGroup(new InetSocketAddress(ip, node.getPort()), name));
+            } catch (UnknownHostException e) {
+                return Stream.of();
+            }
+        }
+
+        @Override
+        public void shutdown() {}
+    }
+}

@@ -1,0 +1,170 @@
+package io.meshkit.server.discovery;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.records.ServiceKind;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.raft.Replica;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.RegionRole;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a node's {@link Catalog} up. It stays empty, and costs nothing, until there is a service record or somebody asks.
+ * While the state is partly old and partly new, it keeps what it had. Thread: any number.
+ */
+public final class Discovery implements ApplyListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
+
+    /** After each update, so that a burst of changes becomes a few. */
+    private static final long PAUSE_MS = 10;
+
+    private static final long RETRY_MS = 1_000;
+
+    private final Replica replica;
+    private final Catalog catalog = new Catalog();
+    private final Object updating = new Object();
+    private final Thread thread = Thread.ofPlatform().name("discovery").daemon().unstarted(this::run);
+    private CatalogChanges changes = new CatalogChanges();
+    private volatile boolean wanted;
+    private volatile Consumer<Set<String>> listener = names -> {};
+
+    public Discovery(Replica replica) {
+        this.replica = replica;
+    }
+
+    /** @param changed is told the services that may be different, by one thread at a time */
+    public Discovery start(Consumer<Set<String>> changed) {
+        listener = changed;
+        thread.start();
+        return this;
+    }
+
+    public Catalog catalog() {
+        return catalog;
+    }
+
+    @Override
+    public void applied(long index, Applied applied) {
+        if (wanted || applied.hasChange(change -> change.getKind().equals(ServiceKind.SERVICE.name()))) {
+            note(applied);
+        }
+    }
+
+    private synchronized void note(Applied applied) {
+        changes.note(applied);
+        if (!changes.isEmpty()) {
+            notifyAll();
+        }
+    }
+
+    @Override
+    public void replaced(long index) {
+        noteAll();
+    }
+
+    private synchronized void noteAll() {
+        changes.all = true;
+        notifyAll();
+    }
+
+    private synchronized CatalogChanges take() {
+        CatalogChanges taken = changes;
+        changes = new CatalogChanges();
+        return taken;
+    }
+
+    private synchronized void awaitChanges() throws InterruptedException {
+        while (changes.isEmpty()) {
+            wait();
+        }
+    }
+
+    /**
+     * Returns when the catalog has all that the node has applied.
+     *
+     * @throws RegistryException if the state is not one to give out
+     */
+    void update() {
+        synchronized (updating) {
+            if (!wanted) {
+                wanted = true;
+                noteAll();
+            }
+            CatalogChanges taken = take();
+            if (taken.isEmpty()) {
+                return;
+            }
+            try {
+                listener.accept(read(taken));
+            } catch (RuntimeException e) {
+                noteAll();
+                throw e;
+            }
+        }
+    }
+
+    private Set<String> read(CatalogChanges taken) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            StateMeta.incomplete(view).ifPresent(why -> {
+                throw new RegistryException(why);
+            });
+            RegionRole role = RegionStates.row(view).getRole();
+            if (role == RegionRole.REGION_ROLE_BACKFILLING || role == RegionRole.REGION_ROLE_INVALIDATED) {
+                throw new RegistryException(Errors.precondition(
+                        "this region does not have the primary's records",
+                        "ask another region; omnirelay mesh replication status says more"));
+            }
+            return catalog.update(view, taken);
+        }
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                awaitChanges();
+                Thread.sleep(follow() ? PAUSE_MS : RETRY_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private boolean follow() {
+        try {
+            synchronized (updating) {
+                if (!wanted) {
+                    take();
+                }
+                if (wanted || hasRecords()) {
+                    update();
+                }
+            }
+            return true;
+        } catch (RegistryException e) {
+            LOG.debug("services stay as they are: {}", e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.warn("services stay as they are, until the next try", e);
+        }
+        return false;
+    }
+
+    private boolean hasRecords() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return StateMeta.counts(view).stream()
+                    .anyMatch(count -> count.getKind().equals(ServiceKind.SERVICE.name()) && count.getRecords() > 0);
+        }
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        thread.interrupt();
+        thread.join();
+    }
+}

@@ -1,0 +1,120 @@
+package io.meshkit.server.discovery;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import com.google.common.base.Suppliers;
+import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.services.Resolution;
+import io.meshkit.domain.services.ServiceFindings;
+import io.meshkit.domain.services.ServiceNames;
+import io.meshkit.server.verbs.NodeVerbs;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.v1.GetServiceStatusRequest;
+import io.meshkit.v1.GetServiceStatusResponse;
+import io.meshkit.v1.ServiceFinding;
+import io.meshkit.v1.ServiceFindingKind;
+import io.meshkit.v1.ServiceStatus;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The status of services on this node, for {@code GetServiceStatus} and for metrics. Thread: any number. */
+public final class ServiceStatuses {
+    private static final String KIND = "SERVICE_FINDING_KIND_";
+
+    private final String node;
+    private final Catalog catalog;
+    private final Freshness freshness;
+    private final Supplier<Stream<ServiceClient>> clients;
+
+    public ServiceStatuses(String node, Catalog catalog, Freshness freshness, Supplier<Stream<ServiceClient>> clients) {
+        this.node = node;
+        this.catalog = catalog;
+        this.freshness = freshness;
+        this.clients = clients;
+    }
+
+    /** By the full name of the request message. */
+    public Map<String, NodeVerbs.Handler> handlers() {
+        return Map.of(
+                NodeVerbs.name(GetServiceStatusRequest.getDefaultInstance()),
+                (request, principal, deadline) -> answer(((GetServiceStatusRequest) request).getName(), deadline));
+    }
+
+    public void register(MetricRegistry metrics) {
+        // Once for all gauges of a scrape.
+        Supplier<List<ServiceStatus>> recent = Suppliers.memoizeWithExpiration(this::all, Duration.ofSeconds(1));
+        metrics.register("meshkit_services", (Gauge<Number>) () -> recent.get().size());
+        metrics.register("meshkit_service_endpoints", (Gauge<Number>) () ->
+                recent.get().stream().mapToLong(ServiceStatus::getEndpoints).sum());
+        for (ServiceFindingKind kind : ServiceFindingKind.values()) {
+            if (kind != ServiceFindingKind.UNRECOGNIZED && kind.getNumber() > 0) {
+                String label = kind.name().substring(KIND.length()).toLowerCase(Locale.ROOT);
+                metrics.register("meshkit_service_findings{kind=\"" + label + "\"}", (Gauge<Number>)
+                        () -> recent.get().stream()
+                                .filter(status -> has(status, kind))
+                                .count());
+            }
+        }
+    }
+
+    private static boolean has(ServiceStatus status, ServiceFindingKind kind) {
+        return status.getFindingsList().stream().anyMatch(finding -> finding.getKind() == kind);
+    }
+
+    private Message answer(String name, Deadline deadline) {
+        freshness.confirm(deadline);
+        List<ServiceStatus> asked = all().stream()
+                .filter(status -> name.isEmpty() || status.getName().equals(name))
+                .toList();
+        if (asked.isEmpty() && !name.isEmpty()) {
+            throw new RegistryException(ServiceNames.notFound(name));
+        }
+        return GetServiceStatusResponse.newBuilder()
+                .setNode(node)
+                .addAllServices(asked)
+                .build();
+    }
+
+    private List<ServiceStatus> all() {
+        Map<String, Integer> following = new HashMap<>();
+        Map<String, TreeMap<String, String>> refusals = new HashMap<>();
+        clients.get().forEach(client -> {
+            client.services().forEach(service -> following.merge(service, 1, Integer::sum));
+            client.refusals()
+                    .forEach((service, why) -> refusals.computeIfAbsent(service, unused -> new TreeMap<>())
+                            .put(client.name(), why));
+        });
+        Map<String, ServiceFinding> overlaps = ServiceFindings.overlaps(catalog.services());
+        List<ServiceStatus> all = new ArrayList<>();
+        for (Resolution resolution : catalog.services()) {
+            String name = resolution.service().getName();
+            ServiceStatus.Builder status = ServiceStatus.newBuilder()
+                    .setName(name)
+                    .setHasRecord(resolution.hasRecord())
+                    .setPeers(resolution.instances().size())
+                    .setEndpoints(resolution.serving().size())
+                    .setClients(following.getOrDefault(name, 0))
+                    .addAllFindings(ServiceFindings.of(resolution));
+            Optional.ofNullable(overlaps.get(name)).ifPresent(status::addFindings);
+            Optional.ofNullable(refusals.get(name)).map(this::refused).ifPresent(status::addFindings);
+            all.add(status.build());
+        }
+        return all;
+    }
+
+    private ServiceFinding refused(TreeMap<String, String> reasons) {
+        return ServiceFindings.finding(
+                ServiceFindingKind.SERVICE_FINDING_KIND_REFUSED,
+                "refused on " + node + " by " + ServiceFindings.some(reasons.keySet()) + ": "
+                        + reasons.firstEntry().getValue());
+    }
+}

@@ -1,0 +1,133 @@
+package io.meshkit.server.dns;
+
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.discovery.Catalog;
+import io.meshkit.server.discovery.Freshness;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.channel.WriteBufferWaterMark;
+import io.netty.channel.socket.DatagramPacket;
+import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+import io.netty.handler.codec.LengthFieldPrepender;
+import io.netty.handler.timeout.ReadTimeoutHandler;
+import io.omnirelay.transport.BindFailedException;
+import io.omnirelay.transport.TransportEvents;
+import io.omnirelay.transport.http.ConnectionLimit;
+import io.omnirelay.transport.http.EventLoops;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The DNS port, on UDP and TCP. It has threads of its own, so that a flood of queries holds up no calls. */
+public final class DnsServer implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
+    private static final int QUERY_BYTES_MAX = 2_048;
+    private static final int CONNECTIONS_MAX = 1_024;
+    private static final int IDLE_SECONDS = 10;
+    private static final int UNSENT_BYTES_MAX = 256 << 10;
+
+    private final EventLoops loops = new EventLoops();
+    private final DnsResponder responder;
+
+    private DnsServer(DnsResponder responder) {
+        this.responder = responder;
+    }
+
+    /** @throws IOException if the port cannot be had */
+    public static DnsServer start(ServerConfig.Dns config, Catalog catalog, Freshness freshness, MetricRegistry metrics)
+            throws IOException {
+        DnsServer server = new DnsServer(new DnsResponder(
+                new MeshZone(catalog, config.domain(), config.ttlSeconds()),
+                () -> freshness.isWithin(config.staleMsMax()),
+                metrics));
+        InetSocketAddress address = new InetSocketAddress(config.host(), config.port());
+        for (ChannelFuture bound :
+                List.of(server.udp().bind(address), server.tcp().bind(address))) {
+            if (!bound.awaitUninterruptibly().isSuccess()) {
+                server.close();
+                throw new BindFailedException("dns", config.host(), config.port(), bound.cause());
+            }
+        }
+        LOG.info("answers DNS for {} on {}:{}", config.domain(), config.host(), config.port());
+        return server;
+    }
+
+    private Bootstrap udp() {
+        return new Bootstrap()
+                .group(loops.workers())
+                .channel(loops.datagramType())
+                .handler(new Datagrams());
+    }
+
+    private ServerBootstrap tcp() {
+        return new ServerBootstrap()
+                .group(loops.acceptors(), loops.workers())
+                .channel(loops.channelType())
+                .handler(new ConnectionLimit(CONNECTIONS_MAX, TransportEvents.NONE))
+                .childOption(
+                        ChannelOption.WRITE_BUFFER_WATER_MARK,
+                        new WriteBufferWaterMark(UNSENT_BYTES_MAX / 2, UNSENT_BYTES_MAX))
+                .childHandler(new ChannelInitializer<Channel>() {
+                    @Override
+                    protected void initChannel(Channel channel) {
+                        channel.pipeline()
+                                .addLast(
+                                        new LengthFieldBasedFrameDecoder(QUERY_BYTES_MAX, 0, 2, 0, 2),
+                                        new ReadTimeoutHandler(IDLE_SECONDS),
+                                        new LengthFieldPrepender(2),
+                                        new Frames());
+                    }
+                });
+    }
+
+    private Optional<ByteBuf> respond(ChannelHandlerContext context, ByteBuf query, boolean udp) {
+        return context.channel().isWritable()
+                ? responder.respond(ByteBufUtil.getBytes(query), udp).map(Unpooled::wrappedBuffer)
+                : Optional.empty();
+    }
+
+    private final class Datagrams extends SimpleChannelInboundHandler<DatagramPacket> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, DatagramPacket query) {
+            respond(context, query.content(), true)
+                    .map(response -> new DatagramPacket(response, query.sender()))
+                    .ifPresent(context::writeAndFlush);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            LOG.debug("DNS over UDP", cause);
+        }
+    }
+
+    /** Closes the connection of a client that sends no queries, or reads no responses. */
+    private final class Frames extends SimpleChannelInboundHandler<ByteBuf> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
+            respond(context, query, false).ifPresentOrElse(context::writeAndFlush, context::close);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        loops.close();
+    }
+}

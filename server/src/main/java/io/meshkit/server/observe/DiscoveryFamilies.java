@@ -1,0 +1,26 @@
+package io.meshkit.server.observe;
+
+import static io.meshkit.server.observe.MetricFamily.counter;
+import static io.meshkit.server.observe.MetricFamily.gauge;
+
+import java.util.List;
+
+/** The metrics of services, xDS and DNS. */
+final class DiscoveryFamilies {
+    private DiscoveryFamilies() {}
+
+    static final List<MetricFamily> ALL = List.of(
+            gauge(
+                    "meshkit_services",
+                    "Services, roles included; 0 until there is a service record, or the node is asked for one."),
+            gauge("meshkit_service_endpoints", "Endpoints that take calls, of those services together."),
+            gauge("meshkit_service_findings", "Services for which `mesh services status` has such a finding.")
+                    .by("kind"),
+            gauge("meshkit_xds_streams", "Open xDS streams."),
+            counter("meshkit_xds_responses_total", "xDS responses sent.").by("type"),
+            counter("meshkit_xds_sent_bytes_total", "Size of the xDS responses sent.")
+                    .by("type"),
+            counter("meshkit_xds_refusals_total", "xDS responses that a client has refused (NACK).")
+                    .by("type"),
+            counter("meshkit_dns_queries_total", "DNS queries answered.").by("code"));
+}

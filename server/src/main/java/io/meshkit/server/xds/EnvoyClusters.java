@@ -1,0 +1,90 @@
+package io.meshkit.server.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UInt32Value;
+import io.envoyproxy.envoy.config.cluster.v3.Cluster;
+import io.envoyproxy.envoy.config.core.v3.Address;
+import io.envoyproxy.envoy.config.core.v3.AggregatedConfigSource;
+import io.envoyproxy.envoy.config.core.v3.ApiVersion;
+import io.envoyproxy.envoy.config.core.v3.ConfigSource;
+import io.envoyproxy.envoy.config.core.v3.HealthStatus;
+import io.envoyproxy.envoy.config.core.v3.Http2ProtocolOptions;
+import io.envoyproxy.envoy.config.core.v3.Locality;
+import io.envoyproxy.envoy.config.core.v3.SocketAddress;
+import io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
+import io.envoyproxy.envoy.config.endpoint.v3.Endpoint;
+import io.envoyproxy.envoy.config.endpoint.v3.LbEndpoint;
+import io.envoyproxy.envoy.config.endpoint.v3.LocalityLbEndpoints;
+import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
+import io.meshkit.domain.services.HostPort;
+import io.meshkit.domain.services.Instance;
+import io.meshkit.domain.services.Place;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Clusters and their endpoints in Envoy's messages, using only what both Envoy and gRPC understand. */
+final class EnvoyClusters {
+    static final ConfigSource THIS_STREAM = ConfigSource.newBuilder()
+            .setAds(AggregatedConfigSource.getDefaultInstance())
+            .setResourceApiVersion(ApiVersion.V3)
+            .build();
+
+    private static final Any HTTP2 = Any.pack(HttpProtocolOptions.newBuilder()
+            .setExplicitHttpConfig(HttpProtocolOptions.ExplicitHttpConfig.newBuilder()
+                    .setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance()))
+            .build());
+
+    private EnvoyClusters() {}
+
+    /** Depends on the name alone: Envoy closes a cluster's connections whenever it changes. */
+    static ByteString cluster(String name) {
+        return Cluster.newBuilder()
+                .setName(name)
+                .setType(Cluster.DiscoveryType.EDS)
+                .setEdsClusterConfig(Cluster.EdsClusterConfig.newBuilder().setEdsConfig(THIS_STREAM))
+                .setLbPolicy(Cluster.LbPolicy.ROUND_ROBIN)
+                .putTypedExtensionProtocolOptions(
+                        HttpProtocolOptions.getDescriptor().getFullName(), HTTP2)
+                .build()
+                .toByteString();
+    }
+
+    /** @param priorities best first; each instance has an IP address */
+    static ByteString endpoints(String cluster, List<List<Instance>> priorities) {
+        ClusterLoadAssignment.Builder assignment =
+                ClusterLoadAssignment.newBuilder().setClusterName(cluster);
+        for (int priority = 0; priority < priorities.size(); priority++) {
+            Map<Place, List<LbEndpoint>> places = new LinkedHashMap<>();
+            priorities
+                    .get(priority)
+                    .forEach(instance -> places.computeIfAbsent(instance.place(), unused -> new ArrayList<>())
+                            .add(endpoint(instance.target())));
+            for (Map.Entry<Place, List<LbEndpoint>> place : places.entrySet()) {
+                assignment.addEndpoints(
+                        locality(place.getKey(), place.getValue()).setPriority(priority));
+            }
+        }
+        return assignment.build().toByteString();
+    }
+
+    /** gRPC picks a locality first, by its weight: with this one all endpoints get the same share. */
+    private static LocalityLbEndpoints.Builder locality(Place place, List<LbEndpoint> endpoints) {
+        return LocalityLbEndpoints.newBuilder()
+                .setLocality(Locality.newBuilder().setRegion(place.region()).setZone(place.zone()))
+                .setLoadBalancingWeight(UInt32Value.of(endpoints.size()))
+                .addAllLbEndpoints(endpoints);
+    }
+
+    private static LbEndpoint endpoint(HostPort target) {
+        SocketAddress.Builder socket =
+                SocketAddress.newBuilder().setAddress(target.host()).setPortValue(target.port());
+        return LbEndpoint.newBuilder()
+                .setEndpoint(
+                        Endpoint.newBuilder().setAddress(Address.newBuilder().setSocketAddress(socket)))
+                .setHealthStatus(HealthStatus.HEALTHY)
+                .build();
+    }
+}

@@ -1,0 +1,99 @@
+package io.meshkit.server.xds;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UInt32Value;
+import com.google.protobuf.util.Durations;
+import io.envoyproxy.envoy.config.listener.v3.ApiListener;
+import io.envoyproxy.envoy.config.listener.v3.Listener;
+import io.envoyproxy.envoy.config.route.v3.HeaderMatcher;
+import io.envoyproxy.envoy.config.route.v3.Route;
+import io.envoyproxy.envoy.config.route.v3.RouteAction;
+import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
+import io.envoyproxy.envoy.config.route.v3.RouteMatch;
+import io.envoyproxy.envoy.config.route.v3.VirtualHost;
+import io.envoyproxy.envoy.config.route.v3.WeightedCluster;
+import io.envoyproxy.envoy.extensions.filters.http.router.v3.Router;
+import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager;
+import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.HttpFilter;
+import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.Rds;
+import io.envoyproxy.envoy.type.matcher.v3.StringMatcher;
+import io.meshkit.v1.ServiceSubset;
+import java.util.List;
+
+/** Listeners and routes in Envoy's messages, using only what both Envoy and gRPC understand. */
+final class EnvoyRoutes {
+    private static final String SHARD_HEADER = "x-meshkit-shard";
+    private static final String SUBSET_HEADER = "x-meshkit-subset";
+
+    private EnvoyRoutes() {}
+
+    /** What gRPC asks for first, for the target {@code xds:///NAME}. */
+    static ByteString listener(String service) {
+        HttpConnectionManager manager = HttpConnectionManager.newBuilder()
+                .setStatPrefix(service)
+                .setRds(Rds.newBuilder().setRouteConfigName(service).setConfigSource(EnvoyClusters.THIS_STREAM))
+                .addHttpFilters(HttpFilter.newBuilder()
+                        .setName("envoy.filters.http.router")
+                        .setTypedConfig(Any.pack(Router.getDefaultInstance())))
+                .build();
+        return Listener.newBuilder()
+                .setName(service)
+                .setApiListener(ApiListener.newBuilder().setApiListener(Any.pack(manager)))
+                .build()
+                .toByteString();
+    }
+
+    /** A route configuration without hosts. In protobuf's encoding, appending a {@link #host} adds it. */
+    static ByteString named(String name) {
+        return RouteConfiguration.newBuilder().setName(name).build().toByteString();
+    }
+
+    static ByteString host(Routing routing, List<String> domains) {
+        String service = routing.service().getName();
+        VirtualHost.Builder host = VirtualHost.newBuilder().setName(service).addAllDomains(domains);
+        routing.shards()
+                .forEach((shard, peer) ->
+                        host.addRoutes(route(header(SHARD_HEADER, shard), ResourceNames.holder(service, peer))));
+        if (!routing.service().getShardNamespace().isEmpty()) {
+            host.addRoutes(route(
+                    HeaderMatcher.newBuilder().setName(SHARD_HEADER).setPresentMatch(true),
+                    ResourceNames.noHolder(service)));
+        }
+        for (ServiceSubset subset : routing.service().getSubsetsList()) {
+            host.addRoutes(
+                    route(header(SUBSET_HEADER, subset.getName()), ResourceNames.subset(service, subset.getName())));
+        }
+        WeightedCluster.Builder split = WeightedCluster.newBuilder();
+        routing.weighted()
+                .forEach(subset -> split.addClustersBuilder()
+                        .setName(ResourceNames.subset(service, subset.getName()))
+                        .setWeight(UInt32Value.of(subset.getWeight())));
+        host.addRoutes(Route.newBuilder()
+                .setMatch(anyPath())
+                .setRoute(
+                        routing.weighted().isEmpty()
+                                ? action().setCluster(service)
+                                : action().setWeightedClusters(split)));
+        return RouteConfiguration.newBuilder().addVirtualHosts(host).build().toByteString();
+    }
+
+    private static HeaderMatcher.Builder header(String name, String value) {
+        return HeaderMatcher.newBuilder()
+                .setName(name)
+                .setStringMatch(StringMatcher.newBuilder().setExact(value));
+    }
+
+    private static Route.Builder route(HeaderMatcher.Builder header, String cluster) {
+        return Route.newBuilder().setMatch(anyPath().addHeaders(header)).setRoute(action().setCluster(cluster));
+    }
+
+    private static RouteMatch.Builder anyPath() {
+        return RouteMatch.newBuilder().setPrefix("/");
+    }
+
+    /** Without a timeout: Envoy's default would end every stream after 15 s. */
+    private static RouteAction.Builder action() {
+        return RouteAction.newBuilder().setTimeout(Durations.ZERO);
+    }
+}

@@ -1,0 +1,82 @@
+package io.meshkit.server.xds;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.envoyproxy.envoy.config.core.v3.Node;
+import io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryRequest;
+import io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryResponse;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryRequest;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
+import io.envoyproxy.envoy.service.discovery.v3.Resource;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The messages of the two variants of xDS. */
+enum Protocol {
+    STATE_OF_THE_WORLD("StreamAggregatedResources"),
+    DELTA("DeltaAggregatedResources");
+
+    static final String SERVICE = "envoy.service.discovery.v3.AggregatedDiscoveryService";
+
+    final String method;
+
+    Protocol(String method) {
+        this.method = SERVICE + "/" + method;
+    }
+
+    /**
+     * @param node only the first request of a stream need have it
+     * @param nonce of the response that it answers
+     * @param refusal why the client refuses that response; null: it does not
+     * @param change what it does to the subscription
+     */
+    record Request(
+            String typeUrl,
+            Node node,
+            String nonce,
+            @Nullable String refusal,
+            Consumer<Subscription> change) {}
+
+    Request read(byte[] bytes) throws InvalidProtocolBufferException {
+        if (this == DELTA) {
+            DeltaDiscoveryRequest request = DeltaDiscoveryRequest.parseFrom(bytes);
+            return new Request(
+                    request.getTypeUrl(),
+                    request.getNode(),
+                    request.getResponseNonce(),
+                    request.hasErrorDetail() ? request.getErrorDetail().getMessage() : null,
+                    subscription -> subscription.change(
+                            request.getResourceNamesSubscribeList(),
+                            request.getResourceNamesUnsubscribeList(),
+                            request.getInitialResourceVersionsMap()));
+        }
+        DiscoveryRequest request = DiscoveryRequest.parseFrom(bytes);
+        return new Request(
+                request.getTypeUrl(),
+                request.getNode(),
+                request.getResponseNonce(),
+                request.hasErrorDetail() ? request.getErrorDetail().getMessage() : null,
+                subscription -> subscription.replace(request.getResourceNamesList()));
+    }
+
+    byte[] write(ResourceType type, Subscription.Update update, long revision) {
+        if (this == DELTA) {
+            DeltaDiscoveryResponse.Builder response = DeltaDiscoveryResponse.newBuilder()
+                    .setTypeUrl(type.url)
+                    .setSystemVersionInfo(Long.toString(revision))
+                    .setNonce(update.nonce())
+                    .addAllRemovedResources(update.removed());
+            update.changed()
+                    .forEach(each -> response.addResources(Resource.newBuilder()
+                            .setName(each.name())
+                            .setVersion(each.version())
+                            .setResource(each.body())));
+            return response.build().toByteArray();
+        }
+        DiscoveryResponse.Builder response = DiscoveryResponse.newBuilder()
+                .setTypeUrl(type.url)
+                .setVersionInfo(Long.toString(revision))
+                .setNonce(update.nonce());
+        (type.isRoot() ? update.all() : update.changed()).forEach(each -> response.addResources(each.body()));
+        return response.build().toByteArray();
+    }
+}

@@ -1,0 +1,115 @@
+package io.meshkit.server.xds;
+
+import com.google.common.base.Suppliers;
+import com.google.common.collect.Sets;
+import com.google.protobuf.ByteString;
+import io.meshkit.domain.services.Instance;
+import io.meshkit.domain.services.Place;
+import io.meshkit.domain.services.Resolution;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceLocality;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** The resources of one service at one moment. Each is encoded when a stream first needs it. Thread: any number. */
+final class ServiceResources {
+    /** Clients say where they are, so there can be any number of places. */
+    private static final int KEPT_PLACES_MAX = 1_024;
+
+    private final Resolution resolution;
+    private final String name;
+    private final Routing routing;
+    private final Map<String, List<Instance>> clusters = new HashMap<>();
+    private final Map<Key, EncodedResource> encoded = new ConcurrentHashMap<>();
+    private final Supplier<ByteString> hostByName;
+
+    private record Key(ResourceType type, String name, Place client) {}
+
+    ServiceResources(Resolution resolution) {
+        this.resolution = resolution;
+        this.name = resolution.service().getName();
+        this.routing = Routing.of(resolution);
+        this.hostByName = Suppliers.memoize(() -> EnvoyRoutes.host(routing, List.of(name, name + ":*")));
+        addCluster("");
+        service().getSubsetsList().forEach(subset -> addCluster(subset.getName()));
+        if (!service().getShardNamespace().isEmpty()) {
+            // Also for peers that hold nothing yet: then a move changes only a route.
+            resolution.instances().stream()
+                    .filter(Instance::hasIp)
+                    .forEach(
+                            instance -> clusters.put(ResourceNames.holder(name, instance.peerId()), List.of(instance)));
+            clusters.put(ResourceNames.noHolder(name), List.of());
+        }
+    }
+
+    private void addCluster(String subset) {
+        clusters.put(
+                ResourceNames.subset(name, subset),
+                resolution.serving(subset).stream().filter(Instance::hasIp).toList());
+    }
+
+    Service service() {
+        return resolution.service();
+    }
+
+    /** Its part of {@link ResourceNames#ALL_ROUTES}. */
+    ByteString hostByName() {
+        return hostByName.get();
+    }
+
+    Set<String> names(ResourceType type) {
+        return type == ResourceType.CLUSTER || type == ResourceType.ENDPOINTS ? clusters.keySet() : Set.of(name);
+    }
+
+    /** The resources that may differ between the two, for some client; null: the service did not or does not exist. */
+    static Set<String> changed(ResourceType type, @Nullable ServiceResources before, @Nullable ServiceResources now) {
+        Set<String> all =
+                Sets.union(before == null ? Set.of() : before.names(type), now == null ? Set.of() : now.names(type));
+        if (before == null || now == null || !before.service().equals(now.service())) {
+            return all;
+        }
+        return switch (type) {
+            case CLUSTER -> Sets.symmetricDifference(before.names(type), now.names(type));
+            case ENDPOINTS ->
+                before.resolution.clusters().equals(now.resolution.clusters())
+                        ? Sets.filter(
+                                all,
+                                cluster -> !Objects.equals(before.clusters.get(cluster), now.clusters.get(cluster)))
+                        : all;
+            case LISTENER -> Set.of();
+            case ROUTES -> before.routing.equals(now.routing) ? Set.of() : all;
+        };
+    }
+
+    @Nullable
+    EncodedResource get(ResourceType type, String resource, Place client) {
+        if (!names(type).contains(resource)) {
+            return null;
+        }
+        boolean byPlace = type == ResourceType.ENDPOINTS
+                && service().getLocality() != ServiceLocality.SERVICE_LOCALITY_UNSPECIFIED;
+        if (encoded.size() / clusters.size() > KEPT_PLACES_MAX) {
+            encoded.clear();
+        }
+        return encoded.computeIfAbsent(
+                new Key(type, resource, byPlace ? client : Place.UNKNOWN),
+                key -> EncodedResource.of(type, resource, encode(key)));
+    }
+
+    private ByteString encode(Key key) {
+        return switch (key.type()) {
+            case CLUSTER -> EnvoyClusters.cluster(key.name());
+            case ENDPOINTS ->
+                EnvoyClusters.endpoints(
+                        key.name(), resolution.priorities(clusters.getOrDefault(key.name(), List.of()), key.client()));
+            case LISTENER -> EnvoyRoutes.listener(name);
+            case ROUTES -> EnvoyRoutes.named(name).concat(EnvoyRoutes.host(routing, List.of("*")));
+        };
+    }
+}

@@ -1,0 +1,202 @@
+package io.meshkit.server.xds;
+
+import com.codahale.metrics.MetricRegistry;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.ServerCalls;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.access.VerbRule;
+import io.meshkit.domain.services.Resolution;
+import io.meshkit.server.access.AccessState;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.discovery.Catalog;
+import io.meshkit.server.discovery.Freshness;
+import io.meshkit.server.discovery.ServiceClient;
+import io.meshkit.server.verbs.Verb;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.v1.DiscoveryServiceGrpc;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+
+/** All xDS streams of a node, and the resources that they share. Thread: any number. */
+public final class XdsService implements AutoCloseable {
+    static final VerbRule RULE =
+            Verb.of(DiscoveryServiceGrpc.getResolveServiceMethod()).access();
+
+    private static final long BEGIN_MS = 5_000;
+
+    /** Plain bytes, because a generated service would load Envoy's descriptors at every start. */
+    private static final MethodDescriptor.Marshaller<byte[]> BYTES = new MethodDescriptor.Marshaller<>() {
+        @Override
+        public InputStream stream(byte[] message) {
+            return new ByteArrayInputStream(message);
+        }
+
+        @Override
+        public byte[] parse(InputStream stream) {
+            try {
+                return stream.readAllBytes();
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+    };
+
+    private final Catalog catalog;
+    private final Freshness freshness;
+    private final AccessState access;
+    private final ServerConfig.Xds limits;
+    private final XdsMetrics metrics;
+    private final Set<XdsStream> streams = ConcurrentHashMap.newKeySet();
+
+    /** Replaced as a whole, so that no stream sees a route before it is told of its cluster. */
+    private volatile SortedMap<String, ServiceResources> resources = new TreeMap<>();
+
+    private volatile boolean closed;
+
+    public XdsService(
+            Catalog catalog,
+            Freshness freshness,
+            AccessState access,
+            ServerConfig.Xds limits,
+            MetricRegistry registry) {
+        this.catalog = catalog;
+        this.freshness = freshness;
+        this.access = access;
+        this.limits = limits;
+        this.metrics = new XdsMetrics(registry, streams::size);
+    }
+
+    /** Adds what its methods require, by their full names: the right to ResolveService. */
+    public static Map<String, VerbRule> withRules(Map<String, VerbRule> others) {
+        Map<String, VerbRule> all = new HashMap<>(others);
+        for (Protocol protocol : Protocol.values()) {
+            all.put(protocol.method, RULE);
+        }
+        return all;
+    }
+
+    public ServerServiceDefinition bind() {
+        ServerServiceDefinition.Builder service = ServerServiceDefinition.builder(Protocol.SERVICE);
+        for (Protocol protocol : Protocol.values()) {
+            service.addMethod(
+                    MethodDescriptor.newBuilder(BYTES, BYTES)
+                            .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
+                            .setFullMethodName(protocol.method)
+                            .build(),
+                    ServerCalls.asyncBidiStreamingCall(
+                            call -> open(protocol, (ServerCallStreamObserver<byte[]>) call)));
+        }
+        return service.build();
+    }
+
+    private XdsStream open(Protocol protocol, ServerCallStreamObserver<byte[]> call) {
+        XdsStream stream = new XdsStream(this, protocol, call, new StreamRights(access));
+        call.setOnReadyHandler(stream::serve);
+        // With a handler, sending to a client that has gone is no error.
+        call.setOnCancelHandler(() -> {});
+        try {
+            // A client that comes from another node must not go back in time.
+            freshness.confirm(Deadline.inMs(BEGIN_MS));
+            streams.add(stream);
+            if (closed) {
+                throw stopping();
+            }
+            if (streams.size() > limits.streamsMax()) {
+                throw RegistryException.of(
+                        ErrorCode.OVERLOADED,
+                        "this node has " + limits.streamsMax() + " xDS streams, the most it may have",
+                        "ask another node, or raise xds.streams-max");
+            }
+        } catch (RegistryException e) {
+            stream.fail(e);
+        }
+        return stream;
+    }
+
+    /** Tells the streams of services that may be different in the catalog. Thread: one at a time. */
+    public void changed(Set<String> services) {
+        if (services.isEmpty()) {
+            return;
+        }
+        SortedMap<String, ServiceResources> next = new TreeMap<>(resources);
+        Map<ResourceType, Set<String>> names = new EnumMap<>(ResourceType.class);
+        for (String service : services) {
+            Resolution resolution = catalog.service(service);
+            ServiceResources now = resolution == null ? null : new ServiceResources(resolution);
+            ServiceResources before = now == null ? next.remove(service) : next.put(service, now);
+            for (ResourceType type : ResourceType.values()) {
+                ServiceResources.changed(type, before, now)
+                        .forEach(name -> names.computeIfAbsent(type, unused -> new HashSet<>())
+                                .add(name));
+            }
+        }
+        Optional.ofNullable(names.get(ResourceType.ROUTES)).ifPresent(routes -> routes.add(ResourceNames.ALL_ROUTES));
+        resources = next;
+        if (!names.isEmpty()) {
+            streams.forEach(stream -> stream.changed(next, names));
+        }
+    }
+
+    public boolean hasStreams() {
+        return !streams.isEmpty();
+    }
+
+    /** Ends the streams whose rights have ended, and all if this node may be out of date: their clients then try another. */
+    public void review() {
+        if (freshness.isWithin(limits.staleMsMax())) {
+            streams.forEach(XdsStream::serve);
+        } else {
+            failAll(RegistryException.of(
+                    ErrorCode.NO_QUORUM, "this node cannot confirm that its services are current", "ask another node"));
+        }
+    }
+
+    public Stream<ServiceClient> clients() {
+        return streams.stream().map(XdsStream::describe);
+    }
+
+    Map<String, ServiceResources> resources() {
+        return resources;
+    }
+
+    XdsMetrics metrics() {
+        return metrics;
+    }
+
+    long revision() {
+        return catalog.revision();
+    }
+
+    void forget(XdsStream stream) {
+        streams.remove(stream);
+    }
+
+    private static RegistryException stopping() {
+        return RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "ask another node");
+    }
+
+    private void failAll(RegistryException why) {
+        streams.forEach(stream -> stream.fail(why));
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        failAll(stopping());
+    }
+}

@@ -1,0 +1,196 @@
+package io.meshkit.server.xds;
+
+import com.google.common.base.Ascii;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.services.Place;
+import io.meshkit.server.discovery.ServiceClient;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.omnirelay.transport.Errors;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One client's stream: its subscriptions, and the order in which they are served. Thread: any number. */
+final class XdsStream implements StreamObserver<byte[]> {
+    private static final Logger LOG = LoggerFactory.getLogger(XdsStream.class);
+    private static final int TEXT_MAX = 300;
+
+    private final XdsService service;
+    private final Protocol protocol;
+    private final ServerCallStreamObserver<byte[]> call;
+    private final StreamRights rights;
+    private final Map<ResourceType, Subscription> subscriptions = new EnumMap<>(ResourceType.class);
+    private @Nullable ClientView view;
+    private String client = "";
+    private boolean ended;
+
+    XdsStream(XdsService service, Protocol protocol, ServerCallStreamObserver<byte[]> call, StreamRights rights) {
+        this.service = service;
+        this.protocol = protocol;
+        this.call = call;
+        this.rights = rights;
+    }
+
+    @Override
+    public synchronized void onNext(byte[] bytes) {
+        try {
+            take(protocol.read(bytes));
+        } catch (InvalidProtocolBufferException e) {
+            fail(RegistryException.of(ErrorCode.INVALID_REQUEST, "not a discovery request", "use version 3 of xDS"));
+        } catch (RegistryException e) {
+            fail(e);
+        }
+        serve();
+    }
+
+    private void take(Protocol.Request request) {
+        if (view == null) {
+            var locality = request.node().getLocality();
+            view = new ClientView(
+                    service.resources(), rights::allows, new Place(cut(locality.getRegion()), cut(locality.getZone())));
+            client = cut(request.node().getId()) + " (" + rights.principal() + ")";
+        }
+        // Other types, such as secrets, get no answer: that is how xDS says that there are none.
+        ResourceType.of(request.typeUrl()).ifPresent(type -> {
+            String refusal = request.refusal() == null ? null : cut(request.refusal());
+            boolean first = subscription(type).refusals().isEmpty();
+            if (subscription(type).answered(request.nonce(), refusal) && refusal != null) {
+                service.metrics().refused(type);
+                if (first) {
+                    LOG.warn("xDS client {} refuses its {}: {}", client, type.label(), refusal);
+                }
+            }
+            request.change().accept(subscription(type));
+        });
+    }
+
+    private static String cut(String text) {
+        return Ascii.truncate(text, TEXT_MAX, "...").replaceAll("\\p{Cc}", " ");
+    }
+
+    private Subscription subscription(ResourceType type) {
+        return subscriptions.computeIfAbsent(type, Subscription::new);
+    }
+
+    synchronized void changed(Map<String, ServiceResources> now, Map<ResourceType, Set<String>> names) {
+        if (view == null) {
+            return;
+        }
+        view = new ClientView(now, rights::allows, view.place());
+        boolean any = false;
+        for (Map.Entry<ResourceType, Set<String>> ofType : names.entrySet()) {
+            any |= subscription(ofType.getKey()).mark(ofType.getValue());
+        }
+        if (any) {
+            serve();
+        }
+    }
+
+    /** Checks the rights, and sends what is due. */
+    synchronized void serve() {
+        if (ended) {
+            return;
+        }
+        try {
+            if (rights.review()) {
+                subscriptions.values().forEach(Subscription::markAll);
+            }
+            if (view != null && call.isReady()) {
+                sendInOrder(view);
+            }
+        } catch (RegistryException e) {
+            fail(e);
+        } catch (RuntimeException e) {
+            LOG.error("the xDS stream of {} failed", client, e);
+            fail(Waits.asRegistryException(e));
+        }
+    }
+
+    /** Make before break: a cluster arrives before the routes to it, and goes after them. */
+    private void sendInOrder(ClientView of) {
+        Subscription clusters = subscription(ResourceType.CLUSTER);
+        Subscription routes = subscription(ResourceType.ROUTES);
+        boolean settled = routes.isSettled();
+        send(ResourceType.CLUSTER, of, settled);
+        send(ResourceType.ENDPOINTS, of, settled);
+        send(ResourceType.LISTENER, of, true);
+        // gRPC learns of clusters from the routes, so only Envoy's can wait.
+        if (!clusters.wantsAllClusters()
+                || !(clusters.isWaiting()
+                        || subscription(ResourceType.ENDPOINTS).owesAny())) {
+            send(ResourceType.ROUTES, of, true);
+        }
+        if (!settled && routes.isSettled()) {
+            sendInOrder(of);
+        }
+    }
+
+    private void send(ResourceType type, ClientView of, boolean mayRemove) {
+        Subscription.Update update = subscription(type).next(of, mayRemove);
+        if (update == null) {
+            return;
+        }
+        if (type == ResourceType.CLUSTER) {
+            // Envoy uses a new or changed cluster only after its endpoints have come again.
+            update.changed()
+                    .forEach(cluster -> subscription(ResourceType.ENDPOINTS).owe(cluster.name()));
+        }
+        byte[] response = protocol.write(type, update, service.revision());
+        service.metrics().sent(type, response.length);
+        call.onNext(response);
+    }
+
+    synchronized ServiceClient describe() {
+        Set<String> followed = new HashSet<>();
+        Map<String, String> refusals = new HashMap<>();
+        subscriptions.forEach((type, subscription) -> {
+            subscription.held().stream().flatMap(this::services).forEach(followed::add);
+            subscription
+                    .refusals()
+                    .forEach((name, why) ->
+                            services(name).forEach(each -> refusals.put(each, type.label() + " " + name + ": " + why)));
+        });
+        return new ServiceClient(client, followed, refusals);
+    }
+
+    private Stream<String> services(String resource) {
+        return view != null && resource.equals(ResourceNames.ALL_ROUTES)
+                ? view.visible().map(each -> each.service().getName())
+                : Stream.of(ResourceNames.service(resource));
+    }
+
+    synchronized void fail(RegistryException why) {
+        if (end()) {
+            call.onError(Errors.toGrpc(why));
+        }
+    }
+
+    @Override
+    public void onError(Throwable cancelled) {
+        end();
+    }
+
+    @Override
+    public synchronized void onCompleted() {
+        if (end()) {
+            call.onCompleted();
+        }
+    }
+
+    private synchronized boolean end() {
+        boolean first = !ended;
+        ended = true;
+        service.forget(this);
+        return first;
+    }
+}

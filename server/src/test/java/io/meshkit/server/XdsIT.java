@@ -1,0 +1,260 @@
+package io.meshkit.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
+import io.envoyproxy.envoy.config.route.v3.VirtualHost;
+import io.grpc.ManagedChannel;
+import io.grpc.Status;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.server.xds.AdsClient;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.IssueTokenRequest;
+import io.meshkit.v1.IssueTokenResponse;
+import io.meshkit.v1.LabelPeerRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceLocality;
+import io.meshkit.v1.ServiceStatus;
+import io.meshkit.v1.ServiceSubset;
+import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.client.OmniRelayChannel;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The rules of xDS that Envoy relies on, in both variants. That nothing is sent is shown by what comes next. */
+@Timeout(120)
+@ParameterizedClass(name = "delta: {0}")
+@ValueSource(booleans = {false, true})
+class XdsIT {
+    private static final MutationOptions NONE = MutationOptions.getDefaultInstance();
+
+    @Parameter
+    boolean delta;
+
+    private MemoryRegion region;
+    private MeshKitClient client;
+    private ManagedChannel channel;
+    private AdsClient ads;
+
+    @BeforeEach
+    void start(@TempDir Path directory) throws Exception {
+        region = new MemoryRegion(directory, "eu");
+        region.start("xds.streams-max=2", "http3.enabled=false");
+        client = region.client;
+        channel = OmniRelayChannel.builder(
+                        "127.0.0.1", region.files.members().getFirst().grpc())
+                .tls(TlsMaterial.trusting(region.files.clientCaPem()))
+                .build();
+        register("orders", 1, "a");
+        register("orders", 2, "b");
+        register("pay", 3, "a");
+        ads = open(QuorumFiles.READER_TOKEN);
+    }
+
+    @AfterEach
+    void stop() {
+        channel.shutdownNow();
+        region.close();
+    }
+
+    private AdsClient open(String token) {
+        return new AdsClient(channel, token, delta);
+    }
+
+    private void register(String role, int port, String zone) {
+        client.peers()
+                .register(
+                        Peer.newBuilder()
+                                .setId("p" + port)
+                                .setRole(role)
+                                .setRegion("eu")
+                                .setZone(zone)
+                                .setMeshVersion("v" + port)
+                                .addEndpoints(PeerEndpoint.newBuilder()
+                                        .setTransport("grpc")
+                                        .setAddress("127.0.0.1:" + port))
+                                .build(),
+                        NONE);
+    }
+
+    private void put(Service.Builder service) {
+        client.services().put(service.build(), NONE);
+    }
+
+    private static Service.Builder orders() {
+        return Service.newBuilder().setName("orders");
+    }
+
+    /** When it returns, the node has also told its streams of all changes. */
+    private ServiceStatus status() {
+        return client.services().status("orders").getFirst();
+    }
+
+    @Test
+    void changedEndpoint_sendsItsClusterAlone() throws Exception {
+        assertThat(ads.want("cluster").accept("cluster").holds()).containsOnlyKeys("orders", "pay");
+        assertThat(ads.want("endpoints", "orders", "pay").accept("endpoints").ports("orders"))
+                .isEqualTo("{0=[1, 2]}");
+        assertThat(ads.want("listener").accept("listener").holds()).isEmpty();
+        assertThat(ads.want("listener", "pay", "nothing").accept("listener").holds())
+                .containsOnlyKeys("pay");
+
+        client.peers()
+                .label(LabelPeerRequest.newBuilder()
+                        .setId("p3")
+                        .putSet("of", "no-concern")
+                        .build());
+        client.peers().cordon("p1", NONE);
+
+        AdsClient.Response response = ads.accept("endpoints");
+        assertThat(response.brings()).containsOnlyKeys("orders");
+        assertThat(response.ports("orders")).isEqualTo("{0=[2]}");
+    }
+
+    @Test
+    void slowClient_skipsStates_andGetsNothingThatItHasDropped() throws Exception {
+        ads.want("endpoints", "orders", "pay").next("endpoints");
+        for (int port = 4; port < 7; port++) {
+            register("orders", port, "a");
+            status();
+        }
+        ads.answer("endpoints", null);
+        assertThat(ads.next("endpoints").ports("orders")).isEqualTo("{0=[1, 2, 4, 5, 6]}");
+
+        assertThat(ads.want("endpoints", "pay", "later").accept("endpoints").ports("later"))
+                .isEqualTo("{}");
+        client.peers().cordon("p1", NONE);
+        register("later", 9, "a");
+        assertThat(ads.accept("endpoints").brings()).containsOnlyKeys("later");
+
+        client.peers().deregister("p9", NONE);
+        assertThat(ads.accept("endpoints").ports("later")).isEqualTo("{}");
+    }
+
+    @Test
+    void cluster_comesBeforeItsRoute_andGoesAfterIt() throws Exception {
+        put(orders().addSubsets(ServiceSubset.newBuilder()
+                .setName("v1")
+                .setMeshVersion("v1")
+                .setWeight(1)));
+        status();
+        ads.want("cluster").accept("cluster");
+        ads.want("endpoints", "orders/v1").accept("endpoints");
+        RouteConfiguration routes = (RouteConfiguration)
+                ads.want("routes", "all.services").accept("routes").holds().get("all.services");
+        assertThat(routes.getVirtualHostsList())
+                .flatExtracting(VirtualHost::getDomainsList)
+                .containsExactly("orders", "orders:*", "pay", "pay:*");
+
+        put(orders().addSubsets(ServiceSubset.newBuilder()
+                        .setName("v2")
+                        .setMeshVersion("v2")
+                        .setWeight(1))
+                .setShardNamespace("n"));
+
+        assertThat(ads.next("cluster").holds()).containsKeys("orders/v1", "orders/v2");
+        assertThat(ads.want("endpoints", "orders/v1", "orders/v2")
+                        .accept("endpoints")
+                        .brings())
+                .containsOnlyKeys("orders/v2");
+        ads.answer("cluster", null);
+        assertThat(ads.accept("routes").holds().toString())
+                .contains("orders/v2")
+                .doesNotContain("orders/v1");
+        assertThat(ads.accept("cluster").holds()).containsKey("orders/v2").doesNotContainKey("orders/v1");
+    }
+
+    @Test
+    void record_takesThePlaceOfItsRole_untilItIsDeleted() throws Exception {
+        ads.want("endpoints", "orders").accept("endpoints");
+
+        put(orders().setLocality(ServiceLocality.SERVICE_LOCALITY_ZONE));
+        assertThat(ads.accept("endpoints").ports("orders")).isEqualTo("{0=[1], 1=[2]}");
+
+        put(Service.newBuilder().setName("twin").setRole("orders"));
+        assertThat(status().getFindings(0).getMessage()).startsWith("shares endpoints with twin");
+
+        client.services().delete("orders", NONE);
+        assertThat(ads.accept("endpoints").ports("orders")).isEqualTo("{0=[1, 2]}");
+    }
+
+    @Test
+    void refusal_isInTheStatus_andIsNotSentAgain() throws Exception {
+        ads.want("endpoints", "orders").next("endpoints");
+        ads.answer("endpoints", "too\nfew");
+        ads.want("listener").accept("listener");
+        assertThat(status().getClients()).isOne();
+        assertThat(status().getFindings(0).getMessage()).contains("proxy-1").endsWith("endpoints orders: too few");
+
+        register("orders", 4, "a");
+        ads.accept("endpoints");
+        ads.want("cluster").accept("cluster");
+        assertThat(status().getFindingsList()).isEmpty();
+    }
+
+    @Test
+    void newStream_ofDelta_getsOnlyWhatItLacks_andOneTooManyIsRefused() throws Exception {
+        ads.want("endpoints", "orders", "pay").accept("endpoints");
+        register("pay", 4, "a");
+
+        AdsClient again = open(QuorumFiles.READER_TOKEN);
+        again.versions.putAll(ads.versions);
+
+        assertThat(again.want("endpoints", "orders", "pay").accept("endpoints").brings())
+                .containsKey("pay")
+                .hasSize(delta ? 1 : 2);
+        assertThat(open(QuorumFiles.READER_TOKEN).end()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED);
+    }
+
+    @Test
+    void bindings_decideWhatAClientGets_alsoLater() throws Exception {
+        assertThat(open("mkr_nobody").end()).isEqualTo(Status.Code.UNAUTHENTICATED);
+        put(orders().setMeta(RecordMeta.newBuilder().putLabels("team", "shop")));
+        grant("shop", "team=shop");
+        IssueTokenResponse token = client.access()
+                .issueToken(IssueTokenRequest.newBuilder().setPrincipal("proxy").build());
+        AdsClient narrowed = open(token.getSecret());
+        assertThat(narrowed.want("cluster").accept("cluster").holds()).containsOnlyKeys("orders");
+        assertThat(narrowed.want("endpoints", "pay").accept("endpoints").ports("pay"))
+                .isEqualTo("{}");
+        assertThat(narrowed.want("routes", "all.services", "pay")
+                        .accept("routes")
+                        .holds()
+                        .toString())
+                .doesNotContain("cluster: \"pay\"");
+        narrowed.want("routes").want("listener").accept("listener");
+
+        grant("all", "");
+        assertThat(narrowed.accept("cluster").holds()).containsOnlyKeys("orders", "pay");
+        assertThat(narrowed.accept("endpoints").ports("pay")).isEqualTo("{0=[3]}");
+
+        client.access().revokeToken(token.getToken().getId(), NONE);
+        register("pay", 4, "a");
+        assertThat(narrowed.end()).isEqualTo(Status.Code.PERMISSION_DENIED);
+    }
+
+    private void grant(String id, String selector) {
+        client.access()
+                .grant(GrantAccessRequest.newBuilder()
+                        .setBinding(Binding.newBuilder()
+                                .setId(id)
+                                .setPrincipal("proxy")
+                                .setRole("mesh.read")
+                                .addVerbs("ResolveService")
+                                .setLabelSelector(selector))
+                        .build());
+    }
+}
