@@ -7,6 +7,7 @@ import io.meshkit.bench.run.GrowthCommand;
 import io.meshkit.bench.run.RunCommand;
 import io.meshkit.bench.run.TransportsCommand;
 import io.meshkit.bench.run.WatchCommand;
+import io.meshkit.bench.run.XdsCommand;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import picocli.CommandLine;
@@ -22,6 +23,7 @@ import picocli.CommandLine.Command;
             GrowthCommand.class,
             TransportsCommand.class,
             WatchCommand.class,
+            XdsCommand.class,
             MicroCommand.class
         })
 public final class Main {

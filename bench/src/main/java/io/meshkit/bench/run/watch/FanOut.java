@@ -1,11 +1,8 @@
 package io.meshkit.bench.run.watch;
 
 import io.grpc.Channel;
-import io.grpc.ClientInterceptors;
 import io.grpc.ManagedChannel;
-import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.stub.MetadataUtils;
 import io.meshkit.bench.run.quorum.CpuMeter;
 import io.meshkit.bench.run.quorum.OneNode;
 import io.meshkit.bench.systems.Dataset;
@@ -15,8 +12,6 @@ import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.ShardServiceGrpc;
-import io.omnirelay.transport.TlsMaterial;
-import io.omnirelay.transport.client.OmniRelayChannel;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,8 +36,6 @@ public final class FanOut {
     private final CallSettings settings;
     private final List<Dataset> datasets;
     private final OneNode node;
-    private final TlsMaterial tls;
-    private final Metadata credential = new Metadata();
 
     /**
      * @param client for changes and the journal
@@ -54,8 +47,6 @@ public final class FanOut {
         this.settings = settings;
         this.datasets = List.copyOf(datasets);
         this.node = node;
-        this.tls = TlsMaterial.trusting(node.caPem());
-        credential.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + node.token());
     }
 
     /**
@@ -186,12 +177,9 @@ public final class FanOut {
         Channel channel = null;
         for (int i = 0; i < count; i++) {
             if (channel == null || i % STREAMS_PER_CHANNEL == 0) {
-                ManagedChannel opened = OmniRelayChannel.builder(
-                                node.endpoint().host(), node.endpoint().grpcPort())
-                        .tls(tls)
-                        .build();
+                ManagedChannel opened = node.connect();
                 channels.add(opened);
-                channel = ClientInterceptors.intercept(opened, MetadataUtils.newAttachHeadersInterceptor(credential));
+                channel = node.authorized(opened);
             }
             LightWatch watch =
                     new LightWatch(channel, datasets.get(i % datasets.size()).namespace(), stalls, changes);

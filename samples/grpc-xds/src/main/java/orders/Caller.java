@@ -1,0 +1,59 @@
+package orders;
+
+import com.google.protobuf.Empty;
+import com.google.protobuf.StringValue;
+import io.grpc.CallOptions;
+import io.grpc.Grpc;
+import io.grpc.InsecureChannelCredentials;
+import io.grpc.ManagedChannel;
+import io.grpc.stub.ClientCalls;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Calls orders by name, 200 times a second, and repeats no call. It knows nothing of the registry. */
+final class Caller implements AutoCloseable {
+    private final ManagedChannel channel =
+            Grpc.newChannelBuilder("xds:///orders", InsecureChannelCredentials.create()).build();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final List<Call> calls = new ArrayList<>();
+
+    /** @param answer who has answered; empty if the call has failed */
+    record Call(long beganNanos, CompletableFuture<String> answer) {}
+
+    Caller() {
+        timer.scheduleWithFixedDelay(this::call, 0, 5, TimeUnit.MILLISECONDS);
+    }
+
+    private synchronized void call() {
+        Call call = new Call(System.nanoTime(), new CompletableFuture<>());
+        calls.add(call);
+        var answer = ClientCalls.futureUnaryCall(
+                channel.newCall(Orders.WHO, CallOptions.DEFAULT.withDeadlineAfter(10, TimeUnit.SECONDS)),
+                Empty.getDefaultInstance());
+        answer.addListener(() -> call.answer().complete(who(answer)), Runnable::run);
+    }
+
+    private static String who(Future<StringValue> done) {
+        try {
+            return done.get().getValue();
+        } catch (ExecutionException | InterruptedException e) {
+            return "";
+        }
+    }
+
+    synchronized List<Call> since(long nanos) {
+        return calls.stream().filter(call -> call.beganNanos() - nanos >= 0).toList();
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        channel.shutdownNow();
+    }
+}

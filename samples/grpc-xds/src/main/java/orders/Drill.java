@@ -1,0 +1,159 @@
+package orders;
+
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.DemoteClusterRequest;
+import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.GetServiceStatusRequest;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PromoteClusterRequest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/**
+ * Starts twenty instances in two regions, takes some away while a {@link Caller} calls, and counts what fails. Argument, if
+ * wanted: the directory of a quorum of your own, one of whose nodes it then kills.
+ */
+public final class Drill {
+    private static final MutationOptions WHY =
+            MutationOptions.newBuilder().setReason("drill").setChangeTicket("DRILL-1").build();
+
+    private final MeshKitClient registry = Instance.registry();
+    private final Map<String, Process> instances = new ConcurrentSkipListMap<>();
+    private final Set<String> expected = new TreeSet<>();
+    private boolean passed = true;
+
+    private interface Step {
+        void run() throws Exception;
+    }
+
+    public static void main(String[] args) {
+        Drill drill = new Drill();
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> drill.instances.values().forEach(Process::destroyForcibly)));
+        try {
+            drill.run(args.length == 0 ? null : Path.of(args[0]));
+        } catch (Exception e) {
+            System.err.println("The drill has failed; it needs a new quorum each time. " + e);
+            drill.passed = false;
+        }
+        System.exit(drill.passed ? 0 : 1);
+    }
+
+    private void run(Path quorum) throws Exception {
+        expected.addAll(startRegion("eu", ClusterState.CLUSTER_STATE_ACTIVE, 14));
+        List<String> standby = startRegion("us", ClusterState.CLUSTER_STATE_PASSIVE, 6);
+        try (Caller caller = new Caller()) {
+            awaitExpected(caller);
+            System.out.println("step                                calls failed  last to the former ones");
+            step(caller, "an instance is drained", Duration.ZERO, () -> drain("eu-1"));
+            step(caller, "an instance is killed", Instance.LEASE, () -> signal("KILL", "eu-2"));
+            // Its connections stay open, so only its lease tells.
+            step(caller, "an instance freezes", Instance.LEASE.plusSeconds(1), () -> signal("STOP", "eu-3"));
+            if (quorum != null) {
+                step(caller, "the caller's node dies; a drain", Duration.ZERO, () -> {
+                    killNodeOfTheCaller(quorum);
+                    drain("eu-4");
+                });
+            }
+            step(caller, "the region fails over", Duration.ZERO, () -> {
+                registry.clusters().promote(PromoteClusterRequest.newBuilder().setId("us").setOptions(WHY).build());
+                registry.clusters().demote(DemoteClusterRequest.newBuilder().setId("eu").setOptions(WHY).build());
+                expected.clear();
+                expected.addAll(standby);
+            });
+        }
+    }
+
+    private List<String> startRegion(String name, ClusterState state, int count) throws Exception {
+        Cluster cluster = Cluster.newBuilder().setId(name).setRegion(name).setState(state).addOwners("drill").build();
+        registry.clusters().create(cluster, WHY);
+        List<String> ids = IntStream.rangeClosed(1, count).mapToObj(i -> name + "-" + i).toList();
+        for (String id : ids) {
+            System.out.println("starting " + id);
+            String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+            instances.put(id, new ProcessBuilder(java, "-Xmx48m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
+                            "-cp", System.getProperty("java.class.path"), Instance.class.getName(), id, name)
+                    .inheritIO()
+                    .start());
+            // Two at a time, so that a small machine keeps the leases of the others.
+            ListPeersRequest orders = ListPeersRequest.newBuilder().setRole("orders").build();
+            await("instances to register", () -> registry.peers().list(orders).count() >= instances.size() - 1);
+        }
+        return ids;
+    }
+
+    private void drain(String id) {
+        registry.peers().drain(id, WHY);
+        expected.remove(id);
+    }
+
+    private void signal(String name, String id) throws Exception {
+        new ProcessBuilder("kill", "-" + name, Long.toString(instances.get(id).pid())).start().waitFor();
+        expected.remove(id);
+    }
+
+    private void killNodeOfTheCaller(Path quorum) throws IOException {
+        GetServiceStatusRequest orders = GetServiceStatusRequest.newBuilder().setName("orders").build();
+        String node = registry.endpoints().stream()
+                .map(Endpoint::node)
+                .filter(each -> registry.call(DiscoveryServiceGrpc.getGetServiceStatusMethod(), orders,
+                        CallSettings.DEFAULT.withNode(each)).getServices(0).getClients() > 0)
+                .findFirst()
+                .orElseThrow();
+        long pid = Long.parseLong(Files.readString(quorum.resolve(node).resolve("pid")).strip());
+        ProcessHandle.of(pid).orElseThrow().destroyForcibly();
+    }
+
+    /** @param tolerated calls that begin so soon after the step may fail */
+    private void step(Caller caller, String name, Duration tolerated, Step step) throws Exception {
+        long began = System.nanoTime();
+        step.run();
+        awaitExpected(caller);
+        List<Caller.Call> calls = caller.since(began);
+        List<Caller.Call> failed = calls.stream().filter(call -> call.answer().join().isEmpty()).toList();
+        long last = calls.stream()
+                .filter(call -> !expected.contains(call.answer().join()))
+                .mapToLong(call -> call.beganNanos() - began)
+                .max()
+                .orElse(0);
+        boolean good = failed.stream().allMatch(call -> call.beganNanos() - began < tolerated.toNanos());
+        System.out.printf("%-34s %6d %6d  after %.2f s%s%n", name, calls.size(), failed.size(), last / 1e9, good ? "" : "  WRONG");
+        passed &= good;
+    }
+
+    /** Until the calls of two seconds were answered by all expected instances, and by no other. */
+    private void awaitExpected(Caller caller) throws InterruptedException {
+        long window = TimeUnit.SECONDS.toNanos(2);
+        long began = System.nanoTime();
+        await("answers by " + expected, () -> System.nanoTime() - began > window
+                && caller.since(System.nanoTime() - window).stream()
+                        .map(call -> call.answer().join())
+                        .collect(Collectors.toSet())
+                        .equals(expected));
+    }
+
+    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - end > 0) {
+                throw new IllegalStateException("waited in vain for " + what);
+            }
+            Thread.sleep(200);
+        }
+    }
+}

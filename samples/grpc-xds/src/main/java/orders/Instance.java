@@ -1,0 +1,47 @@
+package orders;
+
+import com.google.protobuf.StringValue;
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import io.grpc.stub.ServerCalls;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.ServiceRegistration;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** A gRPC server that registers itself with the role orders. Arguments: its id and its cluster. */
+public final class Instance {
+    static final Duration LEASE = Duration.ofSeconds(10);
+
+    public static void main(String[] args) throws Exception {
+        String id = args[0];
+        Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))
+                .addService(ServerServiceDefinition.builder(Orders.WHO.getServiceName())
+                        .addMethod(Orders.WHO, ServerCalls.asyncUnaryCall((request, answer) -> {
+                            answer.onNext(StringValue.of(id));
+                            answer.onCompleted();
+                        }))
+                        .build())
+                .build()
+                .start();
+
+        Peer me = Peer.newBuilder()
+                .setId(id)
+                .setRole("orders")
+                .setClusterId(args[1])
+                .setRegion(args[1])
+                .addEndpoints(PeerEndpoint.newBuilder().setTransport("grpc").setAddress("127.0.0.1:" + server.getPort()))
+                .build();
+        ServiceRegistration.start(registry(), me, LEASE);
+        server.awaitTermination();
+    }
+
+    static MeshKitClient registry() {
+        return MeshKitClient.open(ClientContext.load(Path.of(System.getenv("OMNIRELAY_CONTEXT"))));
+    }
+}
