@@ -56,7 +56,7 @@ class DiscoveryQuorumIT {
             ads.answer("endpoints", "no");
             ads.want("cluster").accept("cluster");
             try (Rest rest = new Rest(quorum, "node-1")) {
-                assertThat(rest.call(QuorumFiles.READER_TOKEN, "GET", "/metrics", null)
+                assertThat(rest.call(QuorumFiles.READER_TOKEN, "GET", "/metrics", "")
                                 .body())
                         .contains(
                                 "meshkit_xds_streams 1",

@@ -25,6 +25,7 @@ import io.meshkit.v1.ServiceSubset;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,7 @@ class XdsIT {
     @BeforeEach
     void start(@TempDir Path directory) throws Exception {
         region = new MemoryRegion(directory, "eu");
-        region.start("xds.streams-max=2", "http3.enabled=false");
+        region.start("xds.streams-max=2", "http3.enabled=false", "leases.suspect-grace-ms=600000");
         client = region.client;
         channel = OmniRelayChannel.builder(
                         "127.0.0.1", region.files.members().getFirst().grpc())
@@ -189,6 +190,32 @@ class XdsIT {
 
         client.services().delete("orders", NONE);
         assertThat(ads.accept("endpoints").ports("orders")).isEqualTo("{0=[1, 2]}");
+    }
+
+    @Test
+    void suspect_isGivenOutOnlyIfNobodyElseIs() throws Exception {
+        ads.want("endpoints", "pay").accept("endpoints");
+        client.peers()
+                .register(
+                        Peer.newBuilder()
+                                .setId("silent")
+                                .setRole("pay")
+                                .addEndpoints(PeerEndpoint.newBuilder()
+                                        .setTransport("grpc")
+                                        .setAddress("127.0.0.1:4"))
+                                .build(),
+                        Duration.ofMinutes(10),
+                        NONE);
+        assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{0=[3, 4]}");
+
+        region.node.pass(Duration.ofMinutes(11));
+        assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{0=[3]}");
+
+        client.peers().cordon("p3", NONE);
+        assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{0=[4]}");
+
+        client.peers().cordon("silent", NONE);
+        assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{}");
     }
 
     @Test

@@ -220,25 +220,36 @@ class GrpcXdsIT {
 
     @Test
     void callForAShard_goesToItsHolder() throws Exception {
-        start("a", "");
-        start("b", "");
+        client.peers()
+                .register(
+                        Peer.newBuilder()
+                                .setId("idle")
+                                .setRole("worker")
+                                .addEndpoints(PeerEndpoint.newBuilder()
+                                        .setTransport("grpc")
+                                        .setAddress(serve("idle")))
+                                .build(),
+                        WHY);
         client.shards()
                 .upsert(Shard.newBuilder().setNamespace("n").setShardId("s1").build(), WHY);
         client.services()
                 .put(
                         Service.newBuilder()
                                 .setName("orders")
+                                .setRole("worker")
                                 .setShardNamespace("n")
                                 .build(),
                         WHY);
-        callUntilAnsweredBy("a", "b");
         assertThat(holder("s1")).isEqualTo("UNAVAILABLE");
 
         for (String id : List.of("a", "b")) {
             try (ShardOwner owner = client.own(
                     "n",
                     new ShardOwnerIT.Told(),
-                    ShardOwnerOptions.DEFAULT.withNodeId(id).withLeaseTtl(Duration.ofMinutes(1)))) {
+                    ShardOwnerOptions.DEFAULT
+                            .withNodeId(id)
+                            .withEndpoint("grpc", serve(id))
+                            .withLeaseTtl(Duration.ofMinutes(1)))) {
                 while (!holder("s1").equals(owner.nodeId())) {
                     Thread.sleep(20);
                 }

@@ -23,6 +23,13 @@ public record Instance(
         List<String> subsets,
         String absence,
         boolean fit) {
+    private static final String SUSPECT = "suspect";
+
+    /** As if a suspect were alive. */
+    Instance trusted() {
+        return absence.equals(SUSPECT) ? new Instance(peerId, address, place, clusterId, subsets, "", fit) : this;
+    }
+
     public String subset() {
         return subsets.isEmpty() ? "" : subsets.getFirst();
     }
@@ -38,13 +45,16 @@ public record Instance(
 
     /** Why the peer takes no calls; empty if it does. */
     public static String absence(Peer peer) {
-        if (peer.getStatus() != PeerStatus.PEER_STATUS_ALIVE) {
+        if (peer.getStatus() == PeerStatus.PEER_STATUS_LEFT) {
             return word(peer.getStatus());
         }
         if (peer.getQuarantined()) {
             return "quarantined";
         }
-        return peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE ? "" : word(peer.getAdminState());
+        if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_ACTIVE) {
+            return word(peer.getAdminState());
+        }
+        return peer.getStatus() == PeerStatus.PEER_STATUS_ALIVE ? "" : SUSPECT;
     }
 
     static String word(Enum<?> state) {

@@ -78,6 +78,17 @@ public final class Resolution {
         return service;
     }
 
+    /**
+     * This, or with its suspects if nobody else takes calls. When all fall silent together, their way to the registry is more
+     * likely broken than they are.
+     */
+    public Resolution orWithSuspects() {
+        return serving("").isEmpty()
+                ? new Resolution(
+                        service, instances.stream().map(Instance::trusted).toList(), clusters, holders)
+                : this;
+    }
+
     /** False: it is a role. */
     public boolean hasRecord() {
         return service.hasMeta();

@@ -137,7 +137,7 @@ public final class XdsService implements AutoCloseable {
         Map<ResourceType, Set<String>> names = new EnumMap<>(ResourceType.class);
         for (String service : services) {
             Resolution resolution = catalog.service(service);
-            ServiceResources now = resolution == null ? null : new ServiceResources(resolution);
+            ServiceResources now = resolution == null ? null : new ServiceResources(resolution.orWithSuspects());
             ServiceResources before = now == null ? next.remove(service) : next.put(service, now);
             for (ResourceType type : ResourceType.values()) {
                 ServiceResources.changed(type, before, now)
