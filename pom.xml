@@ -42,6 +42,7 @@
     <module>client-sdk/grpc-xds</module>
     <module>client-sdk/bom</module>
     <module>server/process</module>
+    <module>server/probes</module>
     <module>server</module>
     <module>client-sdk/testkit</module>
     <module>jepsen</module>
@@ -81,6 +82,7 @@
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
     <!-- Libraries -->
+    <angus-mail.version>2.0.5</angus-mail.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <axe-core.version>4.6.3</axe-core.version>
@@ -130,6 +132,7 @@
     <!-- The starter runs in applications of both. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
+    <subethasmtp.version>7.2.2</subethasmtp.version>
     <zero-allocation-hashing.version>2026.0</zero-allocation-hashing.version>
 
     <!-- Plugins and tools -->
@@ -162,6 +165,11 @@
   <dependencyManagement>
     <dependencies>
       <!-- Ours -->
+      <dependency>
+        <groupId>io.meshkit</groupId>
+        <artifactId>meshkit-probes</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.meshkit</groupId>
         <artifactId>meshkit-api</artifactId>
@@ -431,6 +439,11 @@
 
       <!-- Command line -->
       <dependency>
+        <groupId>org.eclipse.angus</groupId>
+        <artifactId>angus-mail</artifactId>
+        <version>${angus-mail.version}</version>
+      </dependency>
+      <dependency>
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
@@ -466,6 +479,11 @@
       </dependency>
 
       <!-- Tests and measurements -->
+      <dependency>
+        <groupId>com.github.davidmoten</groupId>
+        <artifactId>subethasmtp</artifactId>
+        <version>${subethasmtp.version}</version>
+      </dependency>
       <dependency>
         <groupId>net.jqwik</groupId>
         <artifactId>jqwik</artifactId>

@@ -36,6 +36,10 @@
       <artifactId>omnirelay-transport</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-probes</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-api</artifactId>
     </dependency>

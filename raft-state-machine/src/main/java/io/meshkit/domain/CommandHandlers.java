@@ -11,7 +11,9 @@ import io.meshkit.domain.bootstrap.JoinTokenHandlers;
 import io.meshkit.domain.bootstrap.RenewCertificateHandler;
 import io.meshkit.domain.bootstrap.RevokeCertificatesHandler;
 import io.meshkit.domain.clusters.ClusterHandlers;
+import io.meshkit.domain.config.CanaryHandler;
 import io.meshkit.domain.config.ConfigHandlers;
+import io.meshkit.domain.experiments.ExperimentHandlers;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.leadership.LeadershipHandlers;
@@ -72,6 +74,8 @@ public final class CommandHandlers {
         ApprovalHandlers.all(CommandHandlers::of).forEach(CommandHandlers::add);
         QuotaHandlers.all().forEach(CommandHandlers::add);
         ServiceHandlers.all().forEach(CommandHandlers::add);
+        ExperimentHandlers.all().forEach(CommandHandlers::add);
+        add(CanaryHandler.create());
         SystemHandlers.all().forEach(CommandHandlers::add);
         UpkeepHandlers.all().forEach(CommandHandlers::add);
         add(new RestoreHandler());

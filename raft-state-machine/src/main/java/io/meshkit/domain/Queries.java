@@ -7,6 +7,7 @@ import io.meshkit.domain.query.AuditQueries;
 import io.meshkit.domain.query.BootstrapQueries;
 import io.meshkit.domain.query.ClusterQueries;
 import io.meshkit.domain.query.ConfigQueries;
+import io.meshkit.domain.query.ExperimentQueries;
 import io.meshkit.domain.query.LeadershipQueries;
 import io.meshkit.domain.query.OwnershipQueries;
 import io.meshkit.domain.query.PeerQueries;
@@ -47,6 +48,7 @@ public final class Queries {
         PolicyQueries.all().forEach(Queries::add);
         QuotaQueries.all().forEach(Queries::add);
         ServiceQueries.all().forEach(Queries::add);
+        ExperimentQueries.all().forEach(Queries::add);
         StateQueries.all().forEach(Queries::add);
         ReplicationQueries.all().forEach(Queries::add);
     }

@@ -30,6 +30,9 @@ public interface FatalHandler {
         fatal("it must be started again", new IllegalStateException(why));
     }
 
+    /** Like {@link #restart}, although nothing is wrong; does nothing where a member cannot start again by itself. */
+    default void restartOnPurpose() {}
+
     /** This member has been removed from the quorum and must stop; the quorum no longer relies on its data. */
     default void removed(NodeId self) {
         String message = self + " was removed from the quorum: it stops now, and will not start again under this id";

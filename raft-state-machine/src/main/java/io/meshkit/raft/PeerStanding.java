@@ -10,4 +10,9 @@ public interface PeerStanding {
 
     /** Why the certificate is no longer accepted; empty if it is. */
     Optional<String> objection(X509Certificate shown);
+
+    /** Called for every message. An experiment may block here, or have the message lost. */
+    default boolean passes() {
+        return true;
+    }
 }

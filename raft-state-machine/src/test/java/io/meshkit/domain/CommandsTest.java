@@ -24,6 +24,8 @@ import io.meshkit.v1.Command;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.Config;
 import io.meshkit.v1.DeleteLeadershipRequest;
+import io.meshkit.v1.EndExperimentRequest;
+import io.meshkit.v1.Experiments;
 import io.meshkit.v1.FinishDrainRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.GetPeerRequest;
@@ -55,6 +57,7 @@ import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactionOperation;
 import io.meshkit.v1.Transactions;
 import io.meshkit.v1.Versions;
+import io.meshkit.v1.WriteCanaryRequest;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -75,6 +78,8 @@ class CommandsTest {
             NoteMemberRequest.getDescriptor(),
             MoveShardsRequest.getDescriptor(),
             AdvanceRebalancePlanRequest.getDescriptor(),
+            EndExperimentRequest.getDescriptor(),
+            WriteCanaryRequest.getDescriptor(),
             BalanceShardsRequest.getDescriptor(),
             FinishDrainRequest.getDescriptor(),
             NoteReloadRequest.getDescriptor(),
@@ -100,6 +105,7 @@ class CommandsTest {
                 Policies.getDescriptor(),
                 Quotas.getDescriptor(),
                 Services.getDescriptor(),
+                Experiments.getDescriptor(),
                 Ownership.getDescriptor(),
                 Rebalance.getDescriptor(),
                 Snapshots.getDescriptor(),
@@ -168,6 +174,7 @@ class CommandsTest {
         Rebalance.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         Snapshots.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         ReplicationProto.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
+        Experiments.getDescriptor().getMessageTypes().forEach(message -> commands.remove(message.getFullName()));
         OWN.forEach(own -> commands.remove(own.getFullName()));
         assertThat(operations).isEqualTo(commands);
     }

@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.kernel.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
@@ -21,6 +22,8 @@ import io.meshkit.v1.DeleteQuotaRequest;
 import io.meshkit.v1.DeleteRebalancePolicyRequest;
 import io.meshkit.v1.DeleteRoleRequest;
 import io.meshkit.v1.DeleteServiceRequest;
+import io.meshkit.v1.ExperimentFault;
+import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.NamespaceQuota;
@@ -46,6 +49,8 @@ import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.Role;
 import io.meshkit.v1.RollbackRebalancePlanRequest;
 import io.meshkit.v1.Service;
+import io.meshkit.v1.StartExperimentRequest;
+import io.meshkit.v1.StopExperimentRequest;
 import io.meshkit.v1.UnquarantinePeerRequest;
 import java.util.List;
 import java.util.Random;
@@ -88,6 +93,14 @@ class ForbiddenProperties {
                     .setService(Service.newBuilder().setName("s"))
                     .build(),
             DeleteServiceRequest.newBuilder().setName("s").build(),
+            StartExperimentRequest.newBuilder()
+                    .setOptions(Make.TICKET)
+                    .setPlan(ExperimentPlan.newBuilder()
+                            .setFault(ExperimentFault.EXPERIMENT_FAULT_RESTART)
+                            .addNodes("n")
+                            .setDuration(Times.duration(1_000)))
+                    .build(),
+            StopExperimentRequest.getDefaultInstance(),
             DeleteQuotaRequest.newBuilder().setNamespace("n").build(),
             PutActionPolicyRequest.newBuilder()
                     .setActionPolicy(ActionPolicy.newBuilder()

@@ -6,6 +6,7 @@ import io.grpc.ServerServiceDefinition;
 import io.meshkit.server.access.AccessInterceptor;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.experiments.Disturbance;
 import io.meshkit.server.observe.RequestObserver;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.tracing.Tracing;
@@ -49,6 +50,7 @@ final class ClientEndpoints implements AutoCloseable {
             LiveConfig live,
             List<ServerServiceDefinition> services,
             PolicyGate policy,
+            Disturbance disturbance,
             AccessInterceptor access,
             Tracing tracing,
             RequestObserver observer,
@@ -61,7 +63,7 @@ final class ClientEndpoints implements AutoCloseable {
         // Only calls that pass the policy and then the access check are traced and observed, with their principal.
         List<ServerInterceptor> chain = new ArrayList<>(List.of(policy, access));
         chain.addAll(tracing.ofClients());
-        chain.addAll(List.of(observer, admission));
+        chain.addAll(List.of(observer, admission, disturbance));
         OmniRelayServer.Builder builder = OmniRelayServer.builder()
                 .host(config.listen().host())
                 .httpsPort(config.listen().httpsPort())
@@ -84,6 +86,7 @@ final class ClientEndpoints implements AutoCloseable {
                         .toList());
         routes.forEach(route -> builder.route(policy.guarded(route)));
         OmniRelayServer server = builder.start();
+        server.dropHttp3(() -> disturbance.refuses("http3"));
         live.applied("web pages", ServerConfig::corsOrigins, pages -> server.cors(Cors.of(pages)));
         live.applied("timeout of requests over REST", now -> now.limits().requestTimeoutMs(), ms -> {
             Duration timeout = Duration.ofMillis(ms);

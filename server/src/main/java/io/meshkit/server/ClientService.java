@@ -2,6 +2,7 @@ package io.meshkit.server;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
+import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.AccessInterceptor;
 import io.meshkit.server.access.Authenticator;
@@ -19,6 +20,9 @@ import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.console.ConsoleFiles;
 import io.meshkit.server.discovery.ServiceStatuses;
+import io.meshkit.server.experiments.EndedCertificate;
+import io.meshkit.server.experiments.ExperimentGate;
+import io.meshkit.server.experiments.SteadyState;
 import io.meshkit.server.leases.LeaseRights;
 import io.meshkit.server.leases.LeaseVerbs;
 import io.meshkit.server.leases.LessorThread;
@@ -32,6 +36,8 @@ import io.meshkit.server.observe.RequestObserver;
 import io.meshkit.server.observe.TlsControl;
 import io.meshkit.server.observe.TransportMetrics;
 import io.meshkit.server.policy.TransportReports;
+import io.meshkit.server.probes.ProbeStreams;
+import io.meshkit.server.probes.ProbeVerbs;
 import io.meshkit.server.rebalance.PlanMinter;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.ReloadVerbs;
@@ -111,12 +117,13 @@ final class ClientService {
             NodeAnswers answers,
             Others others,
             Reloader reloader,
+            FatalHandler lives,
             Supplier<Map<String, Number>> replicaMetrics)
             throws ConfigException, IOException {
-        new ClientService(node, clients, answers, reloader, replicaMetrics).start(others);
+        new ClientService(node, clients, answers, reloader, replicaMetrics).start(others, lives);
     }
 
-    private void start(Others others) throws ConfigException, IOException {
+    private void start(Others others, FatalHandler lives) throws ConfigException, IOException {
         node.closing().add("lessor", LessorThread.start(clients.lessor()));
         node.closing().add("rebalancer", clients.rebalancer().start());
         node.closing()
@@ -152,7 +159,10 @@ final class ClientService {
                 live.value("admission", now -> AdmissionLimits.of(now.admission())), System::nanoTime, node.metrics());
         DiscoveryParts discovery = DiscoveryParts.start(node, clients, answers.barrier());
         NodeVerbs nodeVerbs = nodeVerbs(others, reads, admission, discovery.statuses());
-        Services services = new Services(mutations(), reads, nodeVerbs, watches::bind, requestTimeoutMs);
+        SteadyState steady = new SteadyState(replica, answers.status(), others.leadership());
+        ProbeStreams probeStreams = new ProbeStreams(node.probes(), clients.access());
+        Services services =
+                new Services(mutations(new ExperimentGate(steady)), reads, nodeVerbs, watches::bind, requestTimeoutMs);
         ControlServices compatible =
                 new ControlServices(reads, nodeVerbs, watches, config.node(), InstantSource.system());
         Metrics.register(
@@ -179,10 +189,11 @@ final class ClientService {
                                 Stream.of(
                                                 services.bind(),
                                                 compatible.bind(services),
-                                                List.of(discovery.xds().bind()))
+                                                List.of(discovery.xds().bind(), probeStreams.bindService()))
                                         .flatMap(List::stream)
                                         .toList(),
                                 clients.gate(),
+                                node.disturbance(),
                                 new AccessInterceptor(authenticator, XdsService.withRules(Contract.rules())),
                                 node.tracing(),
                                 new RequestObserver(
@@ -196,14 +207,17 @@ final class ClientService {
                                 node.executor()));
         node.closing().add("watches", clients.hub());
         node.closing().add("xDS streams", discovery.xds());
-        node.measure(node.certificates().watch("clients", config.clientTlsFiles(), false, endpoints::use));
+        node.closing().add("streams of probes", probeStreams);
+        EndedCertificate certificate = new EndedCertificate(endpoints::use);
+        node.measure(node.certificates().watch("clients", config.clientTlsFiles(), false, certificate::use));
+        new SelfChecks(node, clients, answers, steady).start(certificate, lives);
         if (config.tlsReloadIntervalMs() > 0) {
             node.certificates().start(Duration.ofMillis(config.tlsReloadIntervalMs()));
         }
         LOG.info("{} of {} serves clients on {}", config.node(), config.clusterName(), config.listen());
     }
 
-    private Mutations mutations() {
+    private Mutations mutations(ExperimentGate experiments) {
         return new Mutations(
                 replica,
                 answers.proposals(),
@@ -216,8 +230,8 @@ final class ClientService {
                         PlanMinter.with(
                                 replica,
                                 replication()
-                                        .with(PolicyVerbs.with(
-                                                answers.bootstrapping().minters())))),
+                                        .with(PolicyVerbs.with(experiments.with(
+                                                answers.bootstrapping().minters()))))),
                 clients.denials());
     }
 
@@ -298,6 +312,7 @@ final class ClientService {
                         new AccessVerbs(reads, clients.access()).handlers(),
                         replication().handlers(),
                         services.handlers(),
+                        new ProbeVerbs(node.probes()).handlers(),
                         new ReloadVerbs(config.node(), reloader).handlers(),
                         new CapacityVerbs(
                                         replica,

@@ -7,6 +7,7 @@ import io.meshkit.server.access.Denials;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Discovery;
+import io.meshkit.server.experiments.ExperimentWatch;
 import io.meshkit.server.leases.LeaseMetrics;
 import io.meshkit.server.leases.LeaseSettings;
 import io.meshkit.server.leases.Lessor;
@@ -44,7 +45,8 @@ record ClientState(
         Lessor lessor,
         Rebalancer rebalancer,
         Regions regions,
-        Discovery discovery) {
+        Discovery discovery,
+        ExperimentWatch experiments) {
 
     /** @throws ConfigException if the host's transport policy is not valid */
     static ClientState of(NodeContext node, Replica replica, AppliedEntries entries) throws ConfigException {
@@ -86,7 +88,8 @@ record ClientState(
         Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica);
         Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config));
         Discovery discovery = new Discovery(replica);
-        List.of(livePolicy, access, hub, lessor, rebalancer, regions, discovery)
+        ExperimentWatch experiments = new ExperimentWatch(replica, node.disturbance());
+        List.of(livePolicy, access, hub, lessor, rebalancer, regions, discovery, experiments)
                 .forEach(part -> entries.tell(part, replica));
         return new ClientState(
                 gate,
@@ -100,7 +103,8 @@ record ClientState(
                 lessor,
                 rebalancer,
                 regions,
-                discovery);
+                discovery,
+                experiments);
     }
 
     private static LeaseSettings leases(ServerConfig.Leases leases) {

@@ -25,7 +25,7 @@ record MemberLinks(
 
     static MemberLinks open(NodeContext node) throws IOException {
         ServerConfig config = node.config();
-        NodeStanding standing = new NodeStanding(config.spiffeId(""));
+        NodeStanding standing = new NodeStanding(config.spiffeId(""), node.disturbance());
         MemberTls tls = MemberTls.open(config, standing);
         node.measure(node.certificates().watch("members", MemberTls.files(config), true, tls::use));
         MemberDirectory directory = new MemberDirectory(config);

@@ -85,7 +85,8 @@ final class MemoryNode implements AutoCloseable {
         ClientState clients = ClientState.of(node, replica, entries);
         NodeAnswers answers =
                 NodeAnswers.over(replica, node, clients, directory, Nobody.OTHERS, node.diskGate(), Optional::empty);
-        ClientService.start(node, clients, answers, Nobody.OTHERS, Reloader.none(node.live()), Map::of);
+        ClientService.start(
+                node, clients, answers, Nobody.OTHERS, Reloader.none(node.live()), FatalHandler.HALT, Map::of);
         return new MemoryNode(closing, replica, clients, answers);
     }
 

@@ -85,7 +85,8 @@ record NodeAnswers(
                         disk,
                         trouble,
                         administrators,
-                        () -> TlsControl.inUse(node.certificates().status())),
+                        () -> TlsControl.inUse(node.certificates().status()),
+                        () -> node.disturbance().status(node.probes().latest())),
                 new Leadership(
                         replica,
                         () -> replica.membership().voters().stream()

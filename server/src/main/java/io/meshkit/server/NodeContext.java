@@ -1,10 +1,12 @@
 package io.meshkit.server;
 
 import com.codahale.metrics.MetricRegistry;
+import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.server.access.Principals;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.experiments.Disturbance;
 import io.meshkit.server.observe.TlsControl;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.tracing.Tracing;
@@ -37,6 +39,8 @@ record NodeContext(
         TlsWatcher certificates,
         MetricRegistry metrics,
         Tracing tracing,
+        ProbeScheduler probes,
+        Disturbance disturbance,
         ExecutorService executor,
         Closing closing) {
     private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
@@ -62,6 +66,8 @@ record NodeContext(
                 closing.add("certificates", new TlsWatcher(InstantSource.system())),
                 new MetricRegistry(),
                 closing.add("tracing", Tracing.open(config, version)),
+                closing.add("scheduler of probes", ProbeScheduler.start(config.node())),
+                new Disturbance(live.value("experiments", ServerConfig::chaosEnabled)::get, System::nanoTime),
                 executor,
                 closing);
     }

@@ -79,6 +79,17 @@ final class NodeLives implements AutoCloseable, Pulse.Patient {
             HALT.fatal(message, cause);
         }
 
+        /** Leaves the restarts of this hour to real trouble. */
+        @Override
+        public void restartOnPurpose() {
+            synchronized (NodeLives.this) {
+                if (!isRestarting && !closed) {
+                    isRestarting = true;
+                    Thread.ofPlatform().name("restart").daemon(false).start(NodeLives.this::again);
+                }
+            }
+        }
+
         @Override
         public void restart(String why) {
             boolean begins;

@@ -113,7 +113,8 @@ final class RegistryNode implements AutoCloseable {
         start.run("node port", () -> serveMembers(node, members, answers));
         start.run(
                 "client ports",
-                () -> ClientService.start(node, clients, answers, members.others(), reloader, () -> bridged(replica)));
+                () -> ClientService.start(
+                        node, clients, answers, members.others(), reloader, fatal, () -> bridged(replica)));
         closing.add("leadership", () -> handOver(answers));
         closing.add("readiness", answers.readiness()::drain);
         start.complete(node.metrics());

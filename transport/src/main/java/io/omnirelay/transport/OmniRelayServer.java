@@ -23,6 +23,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -105,6 +106,13 @@ public final class OmniRelayServer implements AutoCloseable {
      */
     public void reload(ServerTls certificates) {
         tls.replace(certificates);
+    }
+
+    /** Drops each packet of HTTP/3 for which this says so, as a firewall would. It must not block. */
+    public void dropHttp3(BooleanSupplier when) {
+        if (http3 != null) {
+            http3.drop(when);
+        }
     }
 
     /** Lets the scripts of these web pages call REST, from now on. */

@@ -18,7 +18,7 @@ public interface RecordKind<T extends Message> {
     /**
      * The name used in audit entries: peer, cluster, shard, config, leadership, role, binding, token, join_token,
      * certificate, revocation, issuing_policy, member, action_policy, approval, namespace_quota, worker, rebalance_policy,
-     * rebalance_plan, service or replication.
+     * rebalance_plan, service, experiment or replication.
      */
     String name();
 

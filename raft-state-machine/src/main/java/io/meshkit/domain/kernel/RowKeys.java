@@ -37,6 +37,7 @@ public final class RowKeys {
     public static final int REBALANCE_POLICY = 51;
     public static final int REBALANCE_PLAN = 52;
     public static final int SERVICE = 55;
+    public static final int EXPERIMENT = 56;
     public static final int REPLICATION = 60;
 
     /** In {@link Tables#INDEX}: owner, shard. */

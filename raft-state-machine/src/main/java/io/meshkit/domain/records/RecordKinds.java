@@ -33,6 +33,7 @@ public final class RecordKinds {
             RebalancePolicyKind.REBALANCE_POLICY,
             RebalancePlanKind.REBALANCE_PLAN,
             ServiceKind.SERVICE,
+            ExperimentKind.EXPERIMENT,
             ReplicationKind.REPLICATION);
 
     private RecordKinds() {}

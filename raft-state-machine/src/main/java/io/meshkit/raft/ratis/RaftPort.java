@@ -123,6 +123,10 @@ final class RaftPort implements GrpcServices.Customizer {
                 replies.refuse(objection.get());
                 return;
             }
+            if (standing != null && !standing.passes()) {
+                replies.refuse("lost by an experiment");
+                return;
+            }
             if (message instanceof AppendEntriesRequestProto append) {
                 stream.carries(append);
                 appends.accept(append);

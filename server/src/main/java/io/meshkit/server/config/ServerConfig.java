@@ -60,7 +60,9 @@ public record ServerConfig(
         Bootstrap bootstrap,
         @Nullable Tls replication,
         Xds xds,
-        @Nullable Dns dns) {
+        @Nullable Dns dns,
+        Probes probes,
+        boolean chaosEnabled) {
     private static final Pattern ORIGIN = Pattern.compile("\\*|[A-Za-z][A-Za-z0-9+.-]*://[^/?#@,\\s]+");
     private static final Pattern NODE_ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,62}");
 
@@ -172,6 +174,11 @@ public record ServerConfig(
 
     public record Traces(URI endpoint, long sampledPerMillion) {}
 
+    public record Probes(
+            long intervalMs,
+            long canaryIntervalMs,
+            @Nullable Path file) {}
+
     public record Xds(long streamsMax, long staleMsMax) {}
 
     public record Dns(String host, int port, String domain, long ttlSeconds, long staleMsMax) {}
@@ -235,7 +242,9 @@ public record ServerConfig(
                 BootstrapSettings.of(values, problems),
                 ReplicationSettings.of(values, problems),
                 DiscoverySettings.xds(values),
-                DiscoverySettings.dns(values, problems));
+                DiscoverySettings.dns(values, problems),
+                ProbeSettings.of(values),
+                values.on("chaos.enabled"));
         config.check(problems);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);

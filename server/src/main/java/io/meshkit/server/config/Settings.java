@@ -36,7 +36,9 @@ public final class Settings {
             "bootstrap",
             "replication",
             "xds",
-            "dns");
+            "dns",
+            "probes",
+            "chaos");
 
     public static final List<Setting> ALL = Stream.of(
                     NodeSettings.ALL,
@@ -54,7 +56,8 @@ public final class Settings {
                     AuthenticationSettings.ALL,
                     BootstrapSettings.ALL,
                     ReplicationSettings.ALL,
-                    DiscoverySettings.ALL)
+                    DiscoverySettings.ALL,
+                    ProbeSettings.ALL)
             .flatMap(List::stream)
             .toList();
 

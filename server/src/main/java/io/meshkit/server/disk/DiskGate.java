@@ -140,6 +140,8 @@ public final class DiskGate {
                     DELETE_SHARD,
                     DELETE_CONFIG,
                     DELETE_SERVICE,
+                    STOP_EXPERIMENT,
+                    END_EXPERIMENT,
                     DELETE_LEADERSHIP,
                     RESIGN,
                     DELETE_ROLE,

@@ -59,6 +59,7 @@ public final class NodeServer implements AutoCloseable {
                 .addService(new NodeService(replica, leadership, status, checkpoints, log));
         more.forEach(builder::addService);
         tracing.ofMembers().forEach(builder::intercept);
+        builder.intercept(standing.disturbance());
         // Added last, so it runs first.
         builder.intercept(new NodeGate(replica, standing));
         Server server = builder.build();

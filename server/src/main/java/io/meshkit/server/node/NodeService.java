@@ -84,9 +84,13 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         });
     }
 
-    /** Only clients' commands, and what a member records about its callers; never what only the leader may decide. */
+    /** Only clients' commands, and what a member records about itself and its callers; never what only the leader may decide. */
     private static boolean isForwardable(Command command) {
-        return Commands.isOfClient(command) || command.hasRecordDenials() || command.hasRecordTokenUse();
+        return Commands.isOfClient(command)
+                || command.hasRecordDenials()
+                || command.hasRecordTokenUse()
+                || command.hasEndExperiment()
+                || command.hasNoteReload();
     }
 
     private RegistryException notLeading(String message) {

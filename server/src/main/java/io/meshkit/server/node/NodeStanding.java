@@ -10,6 +10,7 @@ import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerStanding;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.experiments.Disturbance;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.MemberIdentity;
 import io.meshkit.v1.QuorumMemberRecord.State;
@@ -44,6 +45,7 @@ public final class NodeStanding implements ApplyListener, PeerStanding {
     private record Verdict(Standing standing, long version) {}
 
     private final String prefix;
+    private final Disturbance disturbance;
     private final Map<X509Certificate, Verdict> verdicts = new ConcurrentHashMap<>();
     private final AtomicLong version = new AtomicLong();
     private final List<Runnable> watchers = new CopyOnWriteArrayList<>();
@@ -51,7 +53,22 @@ public final class NodeStanding implements ApplyListener, PeerStanding {
 
     /** @param prefix of the SPIFFE ids of this quorum's nodes */
     public NodeStanding(String prefix) {
+        this(prefix, new Disturbance(() -> false, System::nanoTime));
+    }
+
+    public NodeStanding(String prefix, Disturbance disturbance) {
         this.prefix = prefix;
+        this.disturbance = disturbance;
+    }
+
+    /** What an experiment does to the calls of members. */
+    Disturbance disturbance() {
+        return disturbance;
+    }
+
+    @Override
+    public boolean passes() {
+        return disturbance.passesInStream();
     }
 
     /** From now on the replica's state counts. */

@@ -15,7 +15,12 @@ public final class MetricFamilies {
     private MetricFamilies() {}
 
     public static final List<MetricFamily> ALL = Stream.of(
-                    RaftFamilies.ALL, StateFamilies.ALL, RegionFamilies.ALL, DiscoveryFamilies.ALL, CallFamilies.ALL)
+                    RaftFamilies.ALL,
+                    StateFamilies.ALL,
+                    RegionFamilies.ALL,
+                    DiscoveryFamilies.ALL,
+                    ProbeFamilies.ALL,
+                    CallFamilies.ALL)
             .flatMap(List::stream)
             .toList();
 

@@ -8,6 +8,7 @@ import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.jwt.JwksSource;
 import io.meshkit.server.node.MemberTls;
 import io.meshkit.server.node.NodeStanding;
+import io.meshkit.server.probes.NodeProbes;
 import io.meshkit.server.replication.LinkIdentity;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.tls.CertificateChecks;
@@ -50,6 +51,7 @@ record FileChecks(List<String> problems, List<String> notices) {
         checks.jwtKeys(config);
         try {
             LinkIdentity unused = LinkIdentity.of(config);
+            NodeProbes.check(config.probes());
         } catch (ConfigException e) {
             checks.problems.addAll(e.problems());
         }

@@ -1,71 +1,30 @@
 package io.meshkit.server.verbs;
 
 import io.grpc.ServiceDescriptor;
+import io.meshkit.api.RegistryServices;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.options.Scope;
-import io.meshkit.v1.AccessServiceGrpc;
-import io.meshkit.v1.AuditServiceGrpc;
-import io.meshkit.v1.BootstrapServiceGrpc;
-import io.meshkit.v1.ClusterServiceGrpc;
-import io.meshkit.v1.ConfigServiceGrpc;
-import io.meshkit.v1.DiscoveryServiceGrpc;
-import io.meshkit.v1.LeadershipServiceGrpc;
-import io.meshkit.v1.LeaseServiceGrpc;
-import io.meshkit.v1.OwnershipServiceGrpc;
-import io.meshkit.v1.PeerServiceGrpc;
-import io.meshkit.v1.PolicyServiceGrpc;
-import io.meshkit.v1.QuorumServiceGrpc;
-import io.meshkit.v1.QuotaServiceGrpc;
-import io.meshkit.v1.RebalanceServiceGrpc;
-import io.meshkit.v1.ReplicationServiceGrpc;
-import io.meshkit.v1.SettingsServiceGrpc;
-import io.meshkit.v1.ShardServiceGrpc;
-import io.meshkit.v1.SnapshotServiceGrpc;
-import io.meshkit.v1.TransactionServiceGrpc;
-import io.meshkit.v1.TransportServiceGrpc;
-import io.meshkit.v1.VersionServiceGrpc;
-import io.meshkit.v1.WatchServiceGrpc;
 import io.omnirelay.mesh.control.v1.ControlRestGrpc;
 import io.omnirelay.mesh.control.v1.LeadershipControlServiceGrpc;
+import io.omnirelay.mesh.control.v1.ProbeEventServiceGrpc;
 import io.omnirelay.mesh.control.v1.ShardControlServiceGrpc;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The services of {@code meshkit.v1}. A new noun adds its service here. */
+/** What clients may call, and the rule of each verb. */
 public final class Contract {
     private Contract() {}
 
-    public static final List<ServiceDescriptor> SERVICES = List.of(
-            PeerServiceGrpc.getServiceDescriptor(),
-            ClusterServiceGrpc.getServiceDescriptor(),
-            ShardServiceGrpc.getServiceDescriptor(),
-            ConfigServiceGrpc.getServiceDescriptor(),
-            VersionServiceGrpc.getServiceDescriptor(),
-            TransactionServiceGrpc.getServiceDescriptor(),
-            AuditServiceGrpc.getServiceDescriptor(),
-            WatchServiceGrpc.getServiceDescriptor(),
-            QuorumServiceGrpc.getServiceDescriptor(),
-            TransportServiceGrpc.getServiceDescriptor(),
-            SettingsServiceGrpc.getServiceDescriptor(),
-            LeadershipServiceGrpc.getServiceDescriptor(),
-            LeaseServiceGrpc.getServiceDescriptor(),
-            AccessServiceGrpc.getServiceDescriptor(),
-            BootstrapServiceGrpc.getServiceDescriptor(),
-            PolicyServiceGrpc.getServiceDescriptor(),
-            QuotaServiceGrpc.getServiceDescriptor(),
-            DiscoveryServiceGrpc.getServiceDescriptor(),
-            OwnershipServiceGrpc.getServiceDescriptor(),
-            RebalanceServiceGrpc.getServiceDescriptor(),
-            SnapshotServiceGrpc.getServiceDescriptor(),
-            ReplicationServiceGrpc.getServiceDescriptor());
+    public static final List<ServiceDescriptor> SERVICES = RegistryServices.ALL;
 
-    /** The services of the original system, {@code omnirelay.mesh.control.v1}, which are translated into ours. */
+    /** {@code omnirelay.mesh.control.v1}: the services of the original system, and the stream of probes. */
     public static final List<ServiceDescriptor> COMPATIBLE = List.of(
             ShardControlServiceGrpc.getServiceDescriptor(),
             LeadershipControlServiceGrpc.getServiceDescriptor(),
-            ControlRestGrpc.getServiceDescriptor());
+            ControlRestGrpc.getServiceDescriptor(),
+            ProbeEventServiceGrpc.getServiceDescriptor());
 
     /** All that clients may call. */
     public static List<ServiceDescriptor> all() {

@@ -81,7 +81,7 @@ const choice = (name, label, options, value) => html`
     ${options.map(([key, title]) => html`<option value=${key} ?selected=${key === value}>${title}</option>`)}
   </select>`;
 
-const KINDS = ['peer', 'cluster', 'shard', 'config', 'service', 'leadership', 'role', 'binding', 'token', 'member', 'rebalance_plan', 'rebalance_policy', 'worker', 'approval', 'action_policy'];
+const KINDS = ['peer', 'cluster', 'shard', 'config', 'service', 'leadership', 'role', 'binding', 'token', 'member', 'rebalance_plan', 'rebalance_policy', 'worker', 'approval', 'action_policy', 'experiment'];
 
 export default {
   title: 'Audit',

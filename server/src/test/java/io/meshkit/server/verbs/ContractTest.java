@@ -18,6 +18,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.leases.LeaseVerbs;
 import io.meshkit.server.members.MemberVerbs;
+import io.meshkit.server.probes.ProbeVerbs;
 import io.meshkit.server.reload.ReloadVerbs;
 import io.meshkit.server.replication.ReplicationVerbs;
 import io.meshkit.server.verbs.capacity.CapacityVerbs;
@@ -102,6 +103,7 @@ class ContractTest {
         all.putAll(new ReplicationVerbs(null, null, null, null).handlers());
         all.putAll(new CapacityVerbs(replica, null, null, null, () -> 0, () -> 0).handlers());
         all.putAll(new ReloadVerbs("n", null).handlers());
+        all.putAll(new ProbeVerbs(null).handlers());
         all.putAll(new ServiceStatuses("n", null, null, null).handlers());
         return all;
     }

@@ -22,6 +22,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.util.ReferenceCountUtil;
 import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
@@ -31,8 +32,10 @@ import io.omnirelay.transport.http.RequestStreams;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -112,6 +115,20 @@ public final class Http3Listener {
         }
         listener.socket = bound.channel();
         return listener;
+    }
+
+    /** Drops each arriving packet for which this says so. */
+    public void drop(BooleanSupplier when) {
+        Objects.requireNonNull(socket).pipeline().addFirst(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelRead(ChannelHandlerContext context, Object packet) {
+                if (when.getAsBoolean()) {
+                    ReferenceCountUtil.release(packet);
+                } else {
+                    context.fireChannelRead(packet);
+                }
+            }
+        });
     }
 
     private ChannelHandler codec(Supplier<QuicSslContext> tls, SegmentedWrites writes) {

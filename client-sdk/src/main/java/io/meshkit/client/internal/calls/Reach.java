@@ -3,9 +3,11 @@ package io.meshkit.client.internal.calls;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.options.VerbKind;
+import io.meshkit.v1.ExperimentServiceGrpc;
 import io.meshkit.v1.GetBindingRequest;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.ProbeServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.RevokeAccessRequest;
@@ -30,11 +32,13 @@ public enum Reach {
             TransportServiceGrpc.SERVICE_NAME,
             SettingsServiceGrpc.SERVICE_NAME,
             SnapshotServiceGrpc.SERVICE_NAME,
+            ProbeServiceGrpc.SERVICE_NAME,
+            ExperimentServiceGrpc.SERVICE_NAME,
             ReplicationServiceGrpc.SERVICE_NAME);
     private static final Pattern OWN_VERBS =
-            Pattern.compile("Token|Certificate|Approval|/(Join|ApproveMutation|RejectMutation)$");
+            Pattern.compile("Token|Certificate|Approval|/(Join|ApproveMutation|RejectMutation|GetServiceStatus)$");
     private static final Set<String> OWN_KINDS =
-            Set.of("token", "join_token", "certificate", "revocation", "member", "approval");
+            Set.of("token", "join_token", "certificate", "revocation", "member", "approval", "experiment");
 
     static Reach of(MethodDescriptor<?, ?> method, VerbKind kind) {
         String service = String.valueOf(method.getServiceName());

@@ -12,6 +12,7 @@ import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.CertificateInUse;
+import io.meshkit.v1.ChaosStatus;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import java.util.HexFormat;
@@ -32,6 +33,7 @@ public final class QuorumStatus {
     private final Liveness liveness = new Liveness();
     private final LeaderHistory leaders = new LeaderHistory();
     private final Supplier<List<CertificateInUse>> certificates;
+    private final Supplier<Optional<ChaosStatus>> chaos;
     private final long startedNanos = System.nanoTime();
 
     /**
@@ -49,7 +51,8 @@ public final class QuorumStatus {
             DiskGate disk,
             Supplier<Optional<String>> trouble,
             AdminHorizon administrators,
-            Supplier<List<CertificateInUse>> certificates) {
+            Supplier<List<CertificateInUse>> certificates,
+            Supplier<Optional<ChaosStatus>> chaos) {
         this.replica = replica;
         this.readiness = readiness;
         this.clusterId = clusterId;
@@ -59,6 +62,7 @@ public final class QuorumStatus {
         this.trouble = trouble;
         this.administrators = administrators;
         this.certificates = certificates;
+        this.chaos = chaos;
         leaders.follow(replica);
     }
 
@@ -75,9 +79,10 @@ public final class QuorumStatus {
         boolean ready = readiness.isReady(asker);
         ReplicaStatus status = replica.status();
         long uptimeNanos = System.nanoTime() - startedNanos;
+        GetQuorumStatusResponse.Builder response = GetQuorumStatusResponse.newBuilder();
+        chaos.get().ifPresent(response::setChaos);
         try (StoreSnapshot snapshot = replica.snapshot()) {
-            return GetQuorumStatusResponse.newBuilder()
-                    .setClusterId(clusterId)
+            return response.setClusterId(clusterId)
                     .setNode(replica.self().value())
                     .setRole(status.role())
                     .setTerm(status.term())

@@ -1,0 +1,58 @@
+package io.meshkit.api;
+
+import com.google.protobuf.Duration;
+import io.meshkit.v1.ExperimentFault;
+import io.meshkit.v1.ExperimentPlan;
+import java.util.List;
+import java.util.function.BiConsumer;
+
+/** The bounds of an experiment: the same for the registry, and for who checks a file before any registry sees it. */
+public final class ExperimentPlans {
+    private static final int NODES_MAX = 3;
+    private static final int NODE_LENGTH_MAX = 63;
+
+    private ExperimentPlans() {}
+
+    /** @param problem is told each wrong field, and what is wrong with it */
+    public static void check(ExperimentPlan plan, BiConsumer<String, String> problem) {
+        ExperimentFault fault = plan.getFault();
+        if (fault == ExperimentFault.EXPERIMENT_FAULT_UNSPECIFIED || fault == ExperimentFault.UNRECOGNIZED) {
+            problem.accept("fault", "the fault must be latency, loss, restart, transfer, certificate or transport");
+        }
+        if (plan.getNodesCount() == 0
+                || plan.getNodesCount() > NODES_MAX
+                || plan.getNodesList().stream().anyMatch(node -> node.length() > NODE_LENGTH_MAX)) {
+            problem.accept("nodes", "it needs one to three nodes");
+        }
+        if (!isWithin(plan.getDuration(), 1_000, 900_000)) {
+            problem.accept("duration", "the duration must be 1 s to 15 min");
+        }
+        if (!isWithin(plan.getTolerance(), 0, 30_000)) {
+            problem.accept("tolerance", "the tolerance must be at most 30 s");
+        }
+        if (fault == ExperimentFault.EXPERIMENT_FAULT_LATENCY
+                ? !isWithin(plan.getDelay(), 1, 10_000)
+                : plan.hasDelay()) {
+            problem.accept("delay", "latency needs a delay of 1 ms to 10 s, and no other fault has one");
+        }
+        if (fault == ExperimentFault.EXPERIMENT_FAULT_LOSS
+                ? plan.getPercent() < 1 || plan.getPercent() > 100
+                : plan.getPercent() != 0) {
+            problem.accept("percent", "loss needs a percent of 1 to 100, and no other fault has one");
+        }
+        if (fault == ExperimentFault.EXPERIMENT_FAULT_TRANSPORT
+                ? !List.of("http3", "http2", "grpc").contains(plan.getTransport())
+                : !plan.getTransport().isEmpty()) {
+            problem.accept("transport", "the fault transport needs http3, http2 or grpc, and no other fault has one");
+        }
+    }
+
+    private static boolean isWithin(Duration duration, long minMs, long maxMs) {
+        double ms = duration.getSeconds() * 1e3 + duration.getNanos() / 1e6;
+        return duration.getSeconds() >= 0
+                && duration.getNanos() >= 0
+                && duration.getNanos() < 1e9
+                && ms >= minMs
+                && ms <= maxMs;
+    }
+}

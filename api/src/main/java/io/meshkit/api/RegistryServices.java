@@ -1,0 +1,59 @@
+package io.meshkit.api;
+
+import io.grpc.ServiceDescriptor;
+import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.BootstrapServiceGrpc;
+import io.meshkit.v1.ClusterServiceGrpc;
+import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.ExperimentServiceGrpc;
+import io.meshkit.v1.LeadershipServiceGrpc;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.OwnershipServiceGrpc;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.PolicyServiceGrpc;
+import io.meshkit.v1.ProbeServiceGrpc;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.QuotaServiceGrpc;
+import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.SettingsServiceGrpc;
+import io.meshkit.v1.ShardServiceGrpc;
+import io.meshkit.v1.SnapshotServiceGrpc;
+import io.meshkit.v1.TransactionServiceGrpc;
+import io.meshkit.v1.TransportServiceGrpc;
+import io.meshkit.v1.VersionServiceGrpc;
+import io.meshkit.v1.WatchServiceGrpc;
+import java.util.List;
+
+/** The services of {@code meshkit.v1}. A new noun adds its service here. */
+public final class RegistryServices {
+    public static final List<ServiceDescriptor> ALL = List.of(
+            PeerServiceGrpc.getServiceDescriptor(),
+            ClusterServiceGrpc.getServiceDescriptor(),
+            ShardServiceGrpc.getServiceDescriptor(),
+            ConfigServiceGrpc.getServiceDescriptor(),
+            VersionServiceGrpc.getServiceDescriptor(),
+            TransactionServiceGrpc.getServiceDescriptor(),
+            AuditServiceGrpc.getServiceDescriptor(),
+            WatchServiceGrpc.getServiceDescriptor(),
+            QuorumServiceGrpc.getServiceDescriptor(),
+            TransportServiceGrpc.getServiceDescriptor(),
+            SettingsServiceGrpc.getServiceDescriptor(),
+            LeadershipServiceGrpc.getServiceDescriptor(),
+            LeaseServiceGrpc.getServiceDescriptor(),
+            AccessServiceGrpc.getServiceDescriptor(),
+            BootstrapServiceGrpc.getServiceDescriptor(),
+            PolicyServiceGrpc.getServiceDescriptor(),
+            QuotaServiceGrpc.getServiceDescriptor(),
+            DiscoveryServiceGrpc.getServiceDescriptor(),
+            OwnershipServiceGrpc.getServiceDescriptor(),
+            RebalanceServiceGrpc.getServiceDescriptor(),
+            SnapshotServiceGrpc.getServiceDescriptor(),
+            ReplicationServiceGrpc.getServiceDescriptor(),
+            ProbeServiceGrpc.getServiceDescriptor(),
+            ExperimentServiceGrpc.getServiceDescriptor());
+
+    private RegistryServices() {}
+}

@@ -1,0 +1,41 @@
+package io.meshkit.domain.config;
+
+import static io.meshkit.domain.records.ConfigKind.CONFIG;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.meshkit.api.Canary;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigMutationResponse;
+import io.meshkit.v1.WriteCanaryRequest;
+import org.jspecify.annotations.Nullable;
+
+/** Counts up in the canary; the registry itself may change no other config document. */
+public final class CanaryHandler {
+    private CanaryHandler() {}
+
+    public static CommandHandler<WriteCanaryRequest> create() {
+        return RecordHandler.creating(
+                CONFIG,
+                WriteCanaryRequest.getDefaultInstance(),
+                ConfigMutationResponse.getDefaultInstance(),
+                request -> CONFIG.ref(Canary.NAME),
+                (request, check) -> {},
+                CanaryHandler::next);
+    }
+
+    private static Decision<ConfigDocument> next(
+            CommandContext context, WriteCanaryRequest request, @Nullable ConfigDocument current) {
+        Value revision = Value.newBuilder()
+                .setStringValue(Long.toString(context.modRevision()))
+                .build();
+        return Decision.put(ConfigDocument.newBuilder()
+                .setName(Canary.NAME)
+                .setDocument(Struct.newBuilder().putFields("revision", revision))
+                .build());
+    }
+}

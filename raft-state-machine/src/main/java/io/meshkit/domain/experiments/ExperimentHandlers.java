@@ -1,0 +1,121 @@
+package io.meshkit.domain.experiments;
+
+import static io.meshkit.domain.records.ExperimentKind.EXPERIMENT;
+import static io.meshkit.v1.ExperimentState.EXPERIMENT_STATE_RUNNING;
+
+import io.meshkit.api.ExperimentPlans;
+import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.v1.EndExperimentRequest;
+import io.meshkit.v1.Experiment;
+import io.meshkit.v1.ExperimentMutationResponse;
+import io.meshkit.v1.ExperimentState;
+import io.meshkit.v1.StartExperimentRequest;
+import io.meshkit.v1.StopExperimentRequest;
+import java.util.HexFormat;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The verbs on the experiment. Whether the members can bear it is not in the state: the nodes check that. */
+public final class ExperimentHandlers {
+    private static final ExperimentMutationResponse RESPONSE = ExperimentMutationResponse.getDefaultInstance();
+    private static final int CONFIRMATION_BYTES = 6;
+
+    private ExperimentHandlers() {}
+
+    public static List<CommandHandler<?>> all() {
+        return List.of(
+                RecordHandler.creating(
+                        EXPERIMENT,
+                        StartExperimentRequest.getDefaultInstance(),
+                        RESPONSE,
+                        request -> EXPERIMENT.latest(),
+                        ExperimentHandlers::check,
+                        ExperimentHandlers::start),
+                RecordHandler.changing(
+                        EXPERIMENT,
+                        StopExperimentRequest.getDefaultInstance(),
+                        RESPONSE,
+                        request -> EXPERIMENT.latest(),
+                        (request, check) -> {},
+                        ExperimentHandlers::stop),
+                RecordHandler.changing(
+                        EXPERIMENT,
+                        EndExperimentRequest.getDefaultInstance(),
+                        RESPONSE,
+                        request -> EXPERIMENT.latest(),
+                        (request, check) -> {},
+                        ExperimentHandlers::end));
+    }
+
+    public static void check(StartExperimentRequest request, Check check) {
+        ExperimentPlans.check(
+                request.getPlan(),
+                (field, problem) ->
+                        check.that(false, "plan." + field, problem, "see omnirelay mesh experiments start --help"));
+        check.requireReason(request.getOptions());
+    }
+
+    private static Decision<Experiment> start(
+            CommandContext context, StartExperimentRequest request, @Nullable Experiment last) {
+        if (last != null && last.getState() == EXPERIMENT_STATE_RUNNING) {
+            return Decision.refuse(Errors.precondition(
+                    "experiment " + last.getNumber() + " is still running",
+                    "wait for its end, or: omnirelay mesh experiments stop"));
+        }
+        Experiment.Builder next = Experiment.newBuilder()
+                .setNumber(last == null ? 1 : last.getNumber() + 1)
+                .setPlan(request.getPlan());
+        String confirmation =
+                HexFormat.of().formatHex(Bytes.sha256().digest(Bytes.of(next.build())), 0, CONFIRMATION_BYTES);
+        boolean asksForIt =
+                request.getOptions().getDryRun() && request.getConfirmation().isEmpty();
+        if (!asksForIt && !request.getConfirmation().equals(confirmation)) {
+            return Decision.refuse(Errors.precondition(
+                    "the confirmation is missing, or that of another plan or an earlier experiment",
+                    "a dry run answers with the right one"));
+        }
+        return Decision.put(next.setConfirmation(confirmation)
+                .setState(EXPERIMENT_STATE_RUNNING)
+                .setStartedBy(context.principal())
+                .setStartedAt(context.time())
+                .setEndsAt(Times.timestamp(
+                        context.timeMs() + Times.ms(request.getPlan().getDuration())))
+                .build());
+    }
+
+    private static Decision<Experiment> stop(
+            CommandContext context, StopExperimentRequest request, Experiment current) {
+        return Decision.put(
+                runs(current, request.getNumber())
+                        ? current.toBuilder()
+                                .setState(ExperimentState.EXPERIMENT_STATE_STOPPED)
+                                .setOutcome("stopped by " + context.principal())
+                                .build()
+                        : current);
+    }
+
+    private static Decision<Experiment> end(CommandContext context, EndExperimentRequest request, Experiment current) {
+        ExperimentState state = request.getCompleted()
+                ? ExperimentState.EXPERIMENT_STATE_COMPLETED
+                : ExperimentState.EXPERIMENT_STATE_ABORTED;
+        return Decision.put(
+                runs(current, request.getNumber())
+                        ? current.toBuilder()
+                                .setState(state)
+                                .setOutcome(context.options().getReason())
+                                .setEffects(request.getEffects())
+                                .build()
+                        : current);
+    }
+
+    private static boolean runs(Experiment current, long number) {
+        return current.getState() == EXPERIMENT_STATE_RUNNING && (number == 0 || number == current.getNumber());
+    }
+}

@@ -1,0 +1,19 @@
+package io.meshkit.domain.query;
+
+import static io.meshkit.domain.records.ExperimentKind.EXPERIMENT;
+
+import io.meshkit.v1.GetExperimentRequest;
+import io.meshkit.v1.GetExperimentResponse;
+import java.util.List;
+
+/** Reads the latest experiment. */
+public final class ExperimentQueries {
+    private ExperimentQueries() {}
+
+    public static List<QueryHandler<?>> all() {
+        return List.of(new QueryHandler<>(
+                GetExperimentRequest.getDefaultInstance(),
+                (view, request, check) ->
+                        Gets.answer(view, check, EXPERIMENT::latest, GetExperimentResponse.getDefaultInstance())));
+    }
+}

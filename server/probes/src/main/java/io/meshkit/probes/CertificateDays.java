@@ -1,0 +1,25 @@
+package io.meshkit.probes;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.v1.CertificateInUse;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/** Fails when a certificate that a node shows or trusts ends within {@code days}. */
+public final class CertificateDays {
+    private CertificateDays() {}
+
+    public static Probe of(ProbeParams params, Supplier<List<CertificateInUse>> certificates) {
+        int daysMin = params.number("days", 14);
+        return () -> {
+            CertificateInUse first = Collections.min(
+                    certificates.get(), Comparator.comparing(CertificateInUse::getEndsAt, Timestamps.comparator()));
+            long days = Math.floorDiv(
+                    Timestamps.toMillis(first.getEndsAt()) - System.currentTimeMillis(), TimeUnit.DAYS.toMillis(1));
+            return Probe.Outcome.of(days >= daysMin, first.getSubject() + " ends in " + days + " days");
+        };
+    }
+}

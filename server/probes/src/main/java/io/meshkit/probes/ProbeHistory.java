@@ -1,0 +1,53 @@
+package io.meshkit.probes;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.v1.ProbeResult;
+import io.meshkit.v1.ProbeSpec;
+import io.meshkit.v1.ProbeState;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** The last results of one probe, and the state that its thresholds make of them. Thread: one at a time. */
+final class ProbeHistory {
+    private static final int KEPT = 100;
+    private static final int MESSAGE_MAX = 500;
+
+    private final Deque<ProbeResult> results = new ArrayDeque<>();
+    private long alike;
+
+    ProbeResult add(ProbeSpec spec, ProbeResult.Builder run, Probe.Outcome outcome) {
+        ProbeResult last = last().orElse(ProbeResult.getDefaultInstance());
+        boolean slow =
+                outcome.ok() && spec.hasLatencyMax() && Durations.compare(run.getLatency(), spec.getLatencyMax()) > 0;
+        boolean ok = outcome.ok() && !slow;
+        String message = slow
+                ? "took " + Durations.toMillis(run.getLatency()) + " ms, more than "
+                        + Durations.toMillis(spec.getLatencyMax())
+                : outcome.message();
+        alike = ok == last.getOk() ? alike + 1 : 1;
+        boolean wasFailing = last.getState() == ProbeState.PROBE_STATE_FAILING;
+        boolean changed = wasFailing ? ok && alike >= spec.getSuccesses() : !ok && alike >= spec.getFailures();
+        ProbeState otherwise = ok ? ProbeState.PROBE_STATE_HEALTHY : last.getState();
+        results.add(run.setOk(ok)
+                .setMessage(message.substring(0, Math.min(message.length(), MESSAGE_MAX)))
+                .setState(wasFailing != changed ? ProbeState.PROBE_STATE_FAILING : otherwise)
+                .setChanged(changed)
+                .setRuns(last.getRuns() + 1)
+                .setFailedRuns(last.getFailedRuns() + (ok ? 0 : 1))
+                .build());
+        if (results.size() > KEPT) {
+            results.remove();
+        }
+        return results.getLast();
+    }
+
+    Optional<ProbeResult> last() {
+        return Optional.ofNullable(results.peekLast());
+    }
+
+    List<ProbeResult> all() {
+        return List.copyOf(results);
+    }
+}

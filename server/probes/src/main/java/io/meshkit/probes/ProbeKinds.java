@@ -1,0 +1,93 @@
+package io.meshkit.probes;
+
+import com.google.protobuf.Duration;
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ProbeSpec;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Makes probes of their specs. A new kind is one call of {@link #with}. */
+public final class ProbeKinds {
+    private static final int PROBES_MAX = 2_000;
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
+
+    private final Map<String, Function<ProbeParams, Probe>> kinds = new TreeMap<>();
+
+    /** @param spec with all its defaults */
+    public record Planned(ProbeSpec spec, Probe probe) {}
+
+    /** Has the kinds that need no registry. */
+    public ProbeKinds() {
+        kinds.put("tcp", NetworkProbes::tcp);
+        kinds.put("http", NetworkProbes::http);
+    }
+
+    public ProbeKinds with(String kind, Function<ProbeParams, Probe> maker) {
+        kinds.put(kind, maker);
+        return this;
+    }
+
+    public static String nameOf(ProbeSpec spec) {
+        return spec.getName().isEmpty() ? spec.getKind() : spec.getName();
+    }
+
+    /** @throws RegistryException INVALID_REQUEST, naming the first wrong probe */
+    public List<Planned> plan(List<ProbeSpec> specs) {
+        Map<String, Planned> planned = new LinkedHashMap<>();
+        for (ProbeSpec spec : specs) {
+            try {
+                require(planned.size() < PROBES_MAX, "there may be " + PROBES_MAX + " probes");
+                require(planned.put(nameOf(spec), plan(spec)) == null, "two probes have this name");
+            } catch (IllegalArgumentException e) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "probe '" + nameOf(spec) + "': " + e.getMessage(),
+                        "docs/probes.md has the kinds and their fields.");
+            }
+        }
+        return List.copyOf(planned.values());
+    }
+
+    private Planned plan(ProbeSpec given) {
+        Function<ProbeParams, Probe> maker = kinds.get(given.getKind());
+        if (maker == null) {
+            throw new IllegalArgumentException("its kind must be one of " + String.join(", ", kinds.keySet()));
+        }
+        ProbeSpec spec = ProbeSpec.newBuilder()
+                .setJitterPercent(10)
+                .setFailures(2)
+                .setSuccesses(1)
+                .mergeFrom(given)
+                .setName(nameOf(given))
+                .setInterval(given.hasInterval() ? given.getInterval() : Durations.fromSeconds(30))
+                .setTimeout(given.hasTimeout() ? given.getTimeout() : Durations.fromSeconds(10))
+                .build();
+        require(NAME.matcher(spec.getName()).matches(), "its name must be 1 to 128 of A-Z a-z 0-9 . _ -");
+        require(isWithinADay(spec.getInterval(), 100), "interval must be 100ms to 1d");
+        require(isWithinADay(spec.getTimeout(), 1), "timeout must be 1ms to 1d");
+        require(!spec.hasLatencyMax() || isWithinADay(spec.getLatencyMax(), 1), "latencyMax must be 1ms to 1d");
+        require(spec.getJitterPercent() >= 0 && spec.getJitterPercent() <= 50, "jitterPercent must be 0 to 50");
+        require(spec.getFailures() > 0 && spec.getSuccesses() > 0, "failures and successes must be 1 or more");
+        ProbeParams params = new ProbeParams(spec);
+        Probe probe = maker.apply(params);
+        params.requireNoOthers();
+        return new Planned(spec, probe);
+    }
+
+    private static boolean isWithinADay(Duration time, long minMs) {
+        return Durations.toMillis(time) >= minMs && Durations.toMillis(time) <= TimeUnit.DAYS.toMillis(1);
+    }
+
+    static void require(boolean holds, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
+}

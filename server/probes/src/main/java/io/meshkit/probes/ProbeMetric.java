@@ -1,0 +1,31 @@
+package io.meshkit.probes;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.v1.ProbeResult;
+import io.meshkit.v1.ProbeState;
+import java.util.List;
+import java.util.function.Function;
+
+/** A metric of each probe, read from its last result: the same on nodes and agents. */
+public record ProbeMetric(String name, String help, Function<ProbeResult, Number> value) {
+    public static final List<ProbeMetric> ALL = List.of(
+            new ProbeMetric(
+                    "meshkit_probe_failing",
+                    "1 while the probe is failing.",
+                    result -> result.getState() == ProbeState.PROBE_STATE_FAILING ? 1 : 0),
+            new ProbeMetric(
+                    "meshkit_probe_latency_seconds",
+                    "Latency of the probe's last run.",
+                    result -> Durations.toNanos(result.getLatency()) / 1e9),
+            new ProbeMetric("meshkit_probe_runs_total", "Runs of the probe.", ProbeResult::getRuns),
+            new ProbeMetric(
+                    "meshkit_probe_failures_total", "Runs of the probe that have failed.", ProbeResult::getFailedRuns));
+
+    public boolean isCounter() {
+        return name.endsWith("_total");
+    }
+
+    public String series(ProbeResult result) {
+        return name + "{probe=\"" + result.getProbe() + "\"}";
+    }
+}

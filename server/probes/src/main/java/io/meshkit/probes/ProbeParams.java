@@ -1,0 +1,50 @@
+package io.meshkit.probes;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.v1.ProbeSpec;
+import java.time.Duration;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The params of a probe, as its kind reads them. A wrong one throws {@link IllegalArgumentException}. */
+public final class ProbeParams {
+    private final ProbeSpec spec;
+    private final Set<String> known = new TreeSet<>();
+
+    ProbeParams(ProbeSpec spec) {
+        this.spec = spec;
+    }
+
+    public String text(String key, String otherwise) {
+        known.add(key);
+        return spec.getParamsOrDefault(key, otherwise);
+    }
+
+    public String required(String key) {
+        String value = text(key, "");
+        if (value.isEmpty()) {
+            throw new IllegalArgumentException("params." + key + " is missing");
+        }
+        return value;
+    }
+
+    public int number(String key, int otherwise) {
+        String value = text(key, Integer.toString(otherwise));
+        if (!value.matches("[0-9]{1,9}")) {
+            throw new IllegalArgumentException("params." + key + " must be a whole number");
+        }
+        return Integer.parseInt(value);
+    }
+
+    public Duration timeout() {
+        return Duration.ofNanos(Durations.toNanos(spec.getTimeout()));
+    }
+
+    void requireNoOthers() {
+        for (String key : spec.getParamsMap().keySet()) {
+            if (!known.contains(key)) {
+                throw new IllegalArgumentException("params." + key + " is unknown; this kind has " + known);
+            }
+        }
+    }
+}

@@ -1,0 +1,243 @@
+package io.meshkit.probes;
+
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ProbeResult;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** Runs each probe at its interval, on a thread of its own, so that one that hangs delays no other. Thread: any number. */
+public final class ProbeScheduler implements AutoCloseable {
+    private final String source;
+    private final Runner runner;
+    private final Map<String, Slot> slots = new TreeMap<>();
+    private final List<Consumer<ProbeResult>> listeners = new CopyOnWriteArrayList<>();
+    private boolean closed;
+
+    /** Time, chance and threads; a simulation brings its own, and calls {@link #tick}. */
+    public record Runner(LongSupplier nanos, InstantSource clock, RandomGenerator random, Executor executor) {}
+
+    public ProbeScheduler(String source, Runner runner) {
+        this.source = source;
+        this.runner = runner;
+    }
+
+    /** @param source the name of the node or agent */
+    public static ProbeScheduler start(String source) {
+        ProbeScheduler scheduler = new ProbeScheduler(
+                source, new Runner(System::nanoTime, InstantSource.system(), new Random(), Thread::startVirtualThread));
+        Thread.ofVirtual().name("probes").start(scheduler::loop);
+        return scheduler;
+    }
+
+    private synchronized void loop() {
+        try {
+            while (!closed) {
+                TimeUnit.NANOSECONDS.timedWait(this, Math.max(1, tick()));
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** @param listener gets all results in order; it must be quick, and must not throw */
+    public void listen(Consumer<ProbeResult> listener) {
+        listeners.add(listener);
+    }
+
+    /** These are the probes from now on. One that keeps its name keeps its state; first runs are spread over the interval. */
+    public synchronized void configure(List<ProbeKinds.Planned> probes) {
+        Map<String, Slot> former = new HashMap<>(slots);
+        slots.clear();
+        for (ProbeKinds.Planned probe : probes) {
+            Slot slot = former.remove(probe.spec().getName());
+            if (slot == null || !slot.planned.spec().equals(probe.spec())) {
+                slot = slot == null ? new Slot(probe) : slot;
+                slot.planned = probe;
+                slot.dueNanos = runner.nanos().getAsLong()
+                        + runner.random()
+                                .nextLong(Durations.toNanos(probe.spec().getInterval()));
+            }
+            slots.put(probe.spec().getName(), slot);
+        }
+        former.values().forEach(Slot::abandon);
+        notifyAll();
+    }
+
+    /** Begins the runs that are due, and ends those that are late. @return nanoseconds until there is more to do */
+    public synchronized long tick() {
+        long wait = TimeUnit.DAYS.toNanos(1);
+        for (Slot slot : List.copyOf(slots.values())) {
+            if (slot.nanosLeft() <= 0) {
+                slot.advance();
+            }
+            wait = Math.min(wait, slot.nanosLeft());
+        }
+        return wait;
+    }
+
+    /** @throws RegistryException NOT_FOUND */
+    public synchronized CompletableFuture<ProbeResult> run(String name) {
+        Slot slot = slot(name);
+        notifyAll();
+        return (slot.current == null ? slot.begin() : slot.current).result.copy();
+    }
+
+    /** The last result of each probe, in order of name. */
+    public synchronized List<ProbeResult> latest() {
+        return slots.values().stream()
+                .map(slot -> slot.history.last().orElseGet(() -> slot.describe().build()))
+                .toList();
+    }
+
+    /** @throws RegistryException NOT_FOUND */
+    public synchronized List<ProbeResult> history(String name) {
+        return slot(name).history.all();
+    }
+
+    private Slot slot(String name) {
+        return Optional.ofNullable(slots.get(name)).orElseThrow(() -> notFound(name));
+    }
+
+    private RegistryException notFound(String name) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND, source + " has no probe " + name, "omnirelay mesh probes list names them");
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        configure(List.of());
+    }
+
+    private final class Slot {
+        final ProbeHistory history = new ProbeHistory();
+
+        /** Also after a timeout, until the probe has returned. */
+        final AtomicBoolean busy = new AtomicBoolean();
+
+        ProbeKinds.Planned planned;
+        long dueNanos;
+
+        @Nullable
+        Run current;
+
+        Slot(ProbeKinds.Planned planned) {
+            this.planned = planned;
+        }
+
+        ProbeResult.Builder describe() {
+            return ProbeResult.newBuilder()
+                    .setSource(source)
+                    .setProbe(planned.spec().getName())
+                    .setKind(planned.spec().getKind())
+                    .putAllTags(planned.spec().getTagsMap());
+        }
+
+        long nanosLeft() {
+            return (current == null
+                            ? dueNanos
+                            : current.beganNanos
+                                    + Durations.toNanos(planned.spec().getTimeout()))
+                    - runner.nanos().getAsLong();
+        }
+
+        void advance() {
+            Run late = current;
+            if (late == null) {
+                begin();
+            } else {
+                late.end(Probe.Outcome.of(
+                        false,
+                        "no result within " + Durations.toMillis(planned.spec().getTimeout()) + " ms"));
+                late.task.cancel(true);
+            }
+        }
+
+        Run begin() {
+            Run run = new Run(this);
+            current = run;
+            long interval = Durations.toNanos(planned.spec().getInterval());
+            long jitter = interval / 100 * planned.spec().getJitterPercent();
+            dueNanos = run.beganNanos + interval + runner.random().nextLong(-jitter, jitter + 1);
+            runner.executor().execute(run.task);
+            return run;
+        }
+
+        void abandon() {
+            if (current != null) {
+                current.result.completeExceptionally(notFound(planned.spec().getName()));
+                current.task.cancel(true);
+            }
+        }
+    }
+
+    private final class Run {
+        final long beganNanos = runner.nanos().getAsLong();
+        final long beganMs = runner.clock().millis();
+        final CompletableFuture<ProbeResult> result = new CompletableFuture<>();
+        final Slot slot;
+        final FutureTask<Boolean> task;
+
+        Run(Slot slot) {
+            this.slot = slot;
+            Probe probe = slot.planned.probe();
+            this.task = new FutureTask<>(() -> end(attempt(probe)), true);
+        }
+
+        private Probe.Outcome attempt(Probe probe) {
+            if (slot.busy.getAndSet(true)) {
+                return Probe.Outcome.of(false, "an earlier run still hangs");
+            }
+            try {
+                return probe.run();
+            } catch (Exception e) {
+                return Probe.Outcome.of(
+                        false,
+                        Objects.requireNonNullElse(e.getMessage(), e.getClass().getSimpleName()));
+            } finally {
+                slot.busy.set(false);
+            }
+        }
+
+        void end(Probe.Outcome outcome) {
+            long took = runner.nanos().getAsLong() - beganNanos;
+            synchronized (ProbeScheduler.this) {
+                if (result.isDone()) {
+                    return;
+                }
+                slot.current = null;
+                ProbeResult.Builder run = slot.describe()
+                        .setTime(Timestamps.fromMillis(beganMs))
+                        .setLatency(Durations.fromMicros((outcome.latency() == null
+                                        ? took
+                                        : outcome.latency().toNanos())
+                                / 1_000))
+                        .setNextBy(Timestamps.fromMillis(
+                                beganMs + TimeUnit.NANOSECONDS.toMillis(Math.max(took, slot.dueNanos - beganNanos))));
+                ProbeResult ended = slot.history.add(slot.planned.spec(), run, outcome);
+                listeners.forEach(listener -> listener.accept(ended));
+                result.complete(ended);
+                ProbeScheduler.this.notifyAll();
+            }
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.meshkit.server.config;
+
+import java.util.List;
+
+/** The settings of probes and experiments. */
+final class ProbeSettings {
+    private static final long DAY_MS = 86_400_000;
+
+    private ProbeSettings() {}
+
+    static final List<Setting> ALL = List.of(
+            Setting.number(
+                            "probes.interval-ms",
+                            "ms",
+                            60_000,
+                            0,
+                            DAY_MS,
+                            "Of the probes `quorum`, `disk` and `certificates`.")
+                    .zero("they do not run"),
+            Setting.number(
+                            "probes.canary-interval-ms",
+                            "ms",
+                            0,
+                            0,
+                            DAY_MS,
+                            "How often the leader changes the config document `meshkit-canary`, which agents follow.")
+                    .zero("never")
+                    .hazard("each change is a revision in the audit history"),
+            Setting.path(
+                    "probes.file",
+                    "",
+                    "YAML with more probes, read at the start; one with the name of those above takes its place."),
+            Setting.toggle(
+                            "chaos.enabled",
+                            false,
+                            "Whether the node takes part in experiments; they need it on all members. Turning it off ends one.")
+                    .hazard("an administrator can slow down or restart this node")
+                    .whileRunning());
+
+    static ServerConfig.Probes of(Effective values) {
+        return new ServerConfig.Probes(
+                values.number("probes.interval-ms"),
+                values.number("probes.canary-interval-ms"),
+                values.text("probes.file").isEmpty() ? null : values.path("probes.file"));
+    }
+}

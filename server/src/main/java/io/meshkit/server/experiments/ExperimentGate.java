@@ -1,0 +1,66 @@
+package io.meshkit.server.experiments;
+
+import static io.meshkit.domain.records.ExperimentKind.EXPERIMENT;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.experiments.ExperimentHandlers;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.verbs.Minting;
+import io.meshkit.server.verbs.NodeVerbs;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.Experiment;
+import io.meshkit.v1.ExperimentFault;
+import io.meshkit.v1.ExperimentPlan;
+import io.meshkit.v1.StartExperimentRequest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+
+/** Refuses an experiment that the quorum cannot bear now, also in a dry run. Its targets check again before they begin. */
+public record ExperimentGate(SteadyState steady) {
+    /** @param minters of the other verbs */
+    public Map<String, Minting.Minter> with(Map<String, Minting.Minter> minters) {
+        Map<String, Minting.Minter> all = new HashMap<>(minters);
+        all.put(NodeVerbs.name(StartExperimentRequest.getDefaultInstance()), (request, principal) -> {
+            require((StartExperimentRequest) request);
+            return new Minting.Minted(request, UnaryOperator.identity());
+        });
+        return all;
+    }
+
+    private void require(StartExperimentRequest request) {
+        Check check = new Check();
+        ExperimentHandlers.check(request, check);
+        // The state machine answers both: a malformed request, and the repetition of one that has started its
+        // experiment.
+        if (!check.isClean() || hasStarted(request)) {
+            return;
+        }
+        ExperimentPlan plan = request.getPlan();
+        steady.radiusProblem(plan).ifPresent(problem -> refuse(problem, "name fewer than half of the voting members"));
+        String leader = steady.replica().leader().map(NodeId::value).orElse("");
+        Optional.ofNullable(steady.ask(List.of()).problem())
+                .ifPresent(problem -> refuse(
+                        "no experiment now: " + problem,
+                        "all members must have chaos.enabled, be ready, and pass their steady probes"));
+        if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_TRANSFER
+                && !plan.getNodesList().equals(List.of(leader))) {
+            refuse("only the leader can hand over", "name " + leader);
+        }
+    }
+
+    private boolean hasStarted(StartExperimentRequest request) {
+        try (StoreSnapshot view = steady.replica().snapshot()) {
+            Experiment latest = EXPERIMENT.get(view, EXPERIMENT.latest());
+            return latest != null && latest.getConfirmation().equals(request.getConfirmation());
+        }
+    }
+
+    private static void refuse(String problem, String hint) {
+        throw new RegistryException(Errors.precondition(problem, hint));
+    }
+}

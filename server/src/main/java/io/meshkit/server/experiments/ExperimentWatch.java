@@ -1,0 +1,258 @@
+package io.meshkit.server.experiments;
+
+import static io.meshkit.domain.records.ExperimentKind.EXPERIMENT;
+import static io.meshkit.v1.ExperimentState.EXPERIMENT_STATE_RUNNING;
+
+import io.meshkit.api.RequestIds;
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.verbs.leader.LeaderProposals;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.EndExperimentRequest;
+import io.meshkit.v1.Experiment;
+import io.meshkit.v1.ExperimentFault;
+import io.meshkit.v1.ExperimentPlan;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A node's part in the running experiment. A target begins its fault, and lifts it by its own judgement before it tells
+ * anybody: the quorum may need it to agree on anything. Whoever leads records the end. Thread: its own.
+ */
+public final class ExperimentWatch implements ApplyListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ExperimentWatch.class);
+    private static final long INTERVAL_MS = 300;
+    private static final long TOLERANCE_MS_DEFAULT = 5_000;
+    private static final long RECOVERY_MS = 60_000;
+    private static final long PROPOSE_MS = 3_000;
+
+    private final Replica replica;
+    private final Disturbance disturbance;
+    private final Semaphore changes = new Semaphore(0);
+
+    /** Entries up to here may have been acted on before this start. */
+    private final long replayedIndex;
+
+    private volatile long startedHere;
+    private volatile boolean closed;
+    private @Nullable Thread thread;
+
+    /** A fault that is more than what {@link Disturbance} does to calls. */
+    public interface Action {
+        /** @return whether it had its effect */
+        boolean begin();
+
+        default void end() {}
+    }
+
+    public ExperimentWatch(Replica replica, Disturbance disturbance) {
+        this.replica = replica;
+        this.disturbance = disturbance;
+        this.replayedIndex = replica.status().logEndIndex();
+    }
+
+    public ExperimentWatch start(SteadyState steady, LeaderProposals proposals, Map<ExperimentFault, Action> actions) {
+        thread = Thread.ofVirtual().name("experiment").start(() -> {
+            try {
+                while (!closed) {
+                    Experiment latest = latest();
+                    if (latest.getState() == EXPERIMENT_STATE_RUNNING) {
+                        new Course(
+                                        latest,
+                                        steady,
+                                        proposals,
+                                        actions.getOrDefault(latest.getPlan().getFault(), () -> false))
+                                .follow();
+                    } else {
+                        changes.acquire();
+                    }
+                }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+        });
+        return this;
+    }
+
+    @Override
+    public void applied(long index, Applied applied) {
+        if (applied.hasChange(change -> change.getAfter().hasExperiment())) {
+            // One at a time: whatever has changed, the former fault is over.
+            disturbance.lift();
+            startedHere = index > replayedIndex ? latest().getNumber() : 0;
+            changes.release();
+        }
+    }
+
+    @Override
+    public void replaced(long index) {
+        changes.release();
+    }
+
+    private Experiment latest() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return Objects.requireNonNullElse(
+                    EXPERIMENT.get(view, EXPERIMENT.latest()), Experiment.getDefaultInstance());
+        }
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        closed = true;
+        disturbance.lift();
+        if (thread != null) {
+            thread.interrupt();
+            thread.join();
+        }
+    }
+
+    private final class Course {
+        private final Experiment experiment;
+        private final ExperimentPlan plan;
+        private final SteadyState steady;
+        private final LeaderProposals proposals;
+        private final Action action;
+        private final Deadline end;
+        private final Deadline recoveryEnd;
+        private boolean begun;
+        private @Nullable Deadline tolerated;
+        private @Nullable String aborted;
+
+        Course(Experiment experiment, SteadyState steady, LeaderProposals proposals, Action action) {
+            this.experiment = experiment;
+            this.plan = experiment.getPlan();
+            this.steady = steady;
+            this.proposals = proposals;
+            this.action = action;
+            // A wall clock that is wrong can only shorten it.
+            long leftMs = Math.clamp(
+                    Times.unixMs(experiment.getEndsAt()) - System.currentTimeMillis(), 0, Times.ms(plan.getDuration()));
+            this.end = Deadline.inMs(leftMs);
+            this.recoveryEnd = Deadline.inMs(leftMs + RECOVERY_MS);
+        }
+
+        void follow() throws InterruptedException {
+            try {
+                while (!closed && latest().equals(experiment)) {
+                    try {
+                        step();
+                    } catch (RuntimeException e) {
+                        LOG.warn("experiment {}: {}", experiment.getNumber(), e.getMessage());
+                    }
+                    var unused = changes.tryAcquire(INTERVAL_MS, TimeUnit.MILLISECONDS);
+                }
+            } finally {
+                lift();
+            }
+        }
+
+        private void step() {
+            boolean hurts =
+                    plan.getNodesList().contains(replica.self().value()) && startedHere == experiment.getNumber();
+            if (aborted == null && !end.passed() && (hurts || replica.isLeader())) {
+                guard(hurts);
+            }
+            if (aborted != null || !disturbance.isActive()) {
+                lift();
+            }
+            if (aborted != null) {
+                record(EndExperimentRequest.newBuilder(), aborted);
+            } else if (end.passed() && replica.isLeader()) {
+                complete();
+            }
+        }
+
+        private void guard(boolean hurts) {
+            boolean begins = hurts && !begun;
+            String problem = steady.radiusProblem(plan)
+                    .or(() ->
+                            Optional.ofNullable(steady.ask(plan.getNodesList()).problem()))
+                    .orElse(null);
+            if (hurts && !disturbance.isEnabled()) {
+                aborted = "chaos.enabled is off on " + replica.self();
+            } else if (problem == null) {
+                tolerated = null;
+                if (begins) {
+                    begin();
+                }
+            } else {
+                tolerated = tolerated != null
+                        ? tolerated
+                        : Deadline.inMs(plan.hasTolerance() ? Times.ms(plan.getTolerance()) : TOLERANCE_MS_DEFAULT);
+                aborted = tolerated.passed() ? "the steady state broke: " + problem : null;
+            }
+        }
+
+        private void begin() {
+            // A node that is catching up may not have seen the end yet.
+            if (!steady.own().get(end).getReady() || end.passed() || !latest().equals(experiment)) {
+                return;
+            }
+            begun = true;
+            LOG.warn(
+                    "experiment {} of {} hurts this node for {} ms: {}",
+                    experiment.getNumber(),
+                    experiment.getStartedBy(),
+                    end.remainingMs(),
+                    plan.getFault());
+            disturbance.begin(experiment, end.remainingMs());
+            if (action.begin()) {
+                disturbance.countEffect();
+            }
+        }
+
+        private void lift() {
+            disturbance.lift();
+            action.end();
+        }
+
+        private void complete() {
+            SteadyState.Finding all = steady.ask(List.of());
+            if (all.problem() == null) {
+                record(
+                        EndExperimentRequest.newBuilder()
+                                .setCompleted(true)
+                                .setEffects(all.statuses().stream()
+                                        .filter(status -> plan.getNodesList().contains(status.getNode()))
+                                        .mapToLong(this::effects)
+                                        .sum()),
+                        "the steady state has held, and all members are ready");
+            } else if (recoveryEnd.passed()) {
+                aborted = "the quorum has not recovered: " + all.problem();
+            }
+        }
+
+        /** A node that has restarted remembers nothing, but is younger than the experiment. */
+        private long effects(GetQuorumStatusResponse target) {
+            if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_RESTART) {
+                return Times.ms(target.getUptime())
+                                < System.currentTimeMillis() - Times.unixMs(experiment.getStartedAt())
+                        ? 1
+                        : 0;
+            }
+            return target.getChaos().getExperiment() == experiment.getNumber()
+                    ? target.getChaos().getEffects()
+                    : 0;
+        }
+
+        private void record(EndExperimentRequest.Builder request, String outcome) {
+            request.setNumber(experiment.getNumber())
+                    .getOptionsBuilder()
+                    .setReason(outcome)
+                    .setRequestId(RequestIds.next("experiment"));
+            proposals.submit(Commands.ofSystem(request.build(), "meshkit:experiment"), Deadline.inMs(PROPOSE_MS));
+        }
+    }
+}

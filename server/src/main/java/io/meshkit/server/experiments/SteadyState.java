@@ -1,0 +1,86 @@
+package io.meshkit.server.experiments;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.status.QuorumStatus;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.ExperimentPlan;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** What must hold before, during and after an experiment, by what the members say now. Thread: any number; blocks. */
+public record SteadyState(Replica replica, QuorumStatus own, Leadership.MemberCalls members) {
+    private static final long ASK_MS = 2_000;
+
+    /** @param problem null: all that were asked are ready, take part in experiments, and pass their steady probes */
+    record Finding(@Nullable String problem, List<GetQuorumStatusResponse> statuses) {}
+
+    /** Why the plan would hurt too much, or nobody. */
+    Optional<String> radiusProblem(ExperimentPlan plan) {
+        List<String> voters = voters().map(NodeId::value).toList();
+        if (!voters.containsAll(plan.getNodesList())) {
+            return Optional.of(plan.getNodesList() + " are not all among the voting members " + voters);
+        }
+        return 2 * plan.getNodesCount() < voters.size()
+                ? Optional.empty()
+                : Optional.of(plan.getNodesCount() + " of " + voters.size() + " members are no minority");
+    }
+
+    private Stream<NodeId> voters() {
+        return replica.membership().voters().stream().map(Member::id);
+    }
+
+    /** Asks all voting members but those. */
+    Finding ask(List<String> spared) {
+        Deadline deadline = Deadline.inMs(ASK_MS);
+        Map<String, CompletableFuture<GetQuorumStatusResponse>> asked = new TreeMap<>();
+        voters().filter(node -> !spared.contains(node.value()))
+                .forEach(node -> asked.put(
+                        node.value(),
+                        node.equals(replica.self())
+                                ? CompletableFuture.completedFuture(own.get(deadline))
+                                : members.status(node, deadline.remainingMs())));
+        List<GetQuorumStatusResponse> statuses = new ArrayList<>();
+        for (Map.Entry<String, CompletableFuture<GetQuorumStatusResponse>> answer : asked.entrySet()) {
+            try {
+                statuses.add(Waits.await(answer.getValue(), deadline));
+            } catch (RegistryException e) {
+                return new Finding(answer.getKey() + " does not answer", statuses);
+            }
+        }
+        return new Finding(
+                statuses.stream()
+                        .flatMap(status -> problem(status).stream())
+                        .findFirst()
+                        .orElse(null),
+                statuses);
+    }
+
+    private static Optional<String> problem(GetQuorumStatusResponse status) {
+        String node = status.getNode();
+        if (!status.hasChaos()) {
+            return Optional.of("chaos.enabled is off on " + node);
+        }
+        if (!status.getReady() || status.getDiskLow()) {
+            return Optional.of(node + (status.getReady() ? " is low on disk" : " is not ready"));
+        }
+        if (status.getChaos().getActive()) {
+            return Optional.of(node + " still has the fault of experiment "
+                    + status.getChaos().getExperiment());
+        }
+        return status.getChaos().getUnsteadyProbesList().stream()
+                .findFirst()
+                .map(probe -> "the probe " + probe + " of " + node + " fails");
+    }
+}

@@ -1,0 +1,25 @@
+package io.meshkit.server.observe;
+
+import static io.meshkit.server.observe.MetricFamily.counter;
+import static io.meshkit.server.observe.MetricFamily.gauge;
+
+import io.meshkit.probes.ProbeMetric;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The metrics of probes and experiments. */
+final class ProbeFamilies {
+    private ProbeFamilies() {}
+
+    static final List<MetricFamily> ALL = Stream.concat(
+                    ProbeMetric.ALL.stream().map(ProbeFamilies::of),
+                    Stream.of(gauge(
+                            "meshkit_experiment_active",
+                            "1 while the fault of an experiment is at work in this node.")))
+            .toList();
+
+    private static MetricFamily of(ProbeMetric metric) {
+        return (metric.isCounter() ? counter(metric.name(), metric.help()) : gauge(metric.name(), metric.help()))
+                .by("probe");
+    }
+}

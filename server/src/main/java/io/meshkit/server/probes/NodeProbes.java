@@ -1,0 +1,160 @@
+package io.meshkit.server.probes;
+
+import com.google.gson.Gson;
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.Canary;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.records.ConfigKind;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.probes.CertificateDays;
+import io.meshkit.probes.Probe;
+import io.meshkit.probes.ProbeKinds;
+import io.meshkit.probes.ProbeParams;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.leader.LeaderProposals;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.CertificateInUse;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ProbeFile;
+import io.meshkit.v1.ProbeSpec;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.WriteCanaryRequest;
+import io.omnirelay.transport.json.ProtoJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.yaml.snakeyaml.DumperOptions;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.constructor.SafeConstructor;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
+
+/** The kinds of probes that only a node can run, and which probes it runs. */
+public record NodeProbes(
+        Replica replica,
+        Barrier barrier,
+        LeaderProposals proposals,
+        DiskGate disk,
+        Supplier<List<CertificateInUse>> certificates) {
+    /** @throws ConfigException if the file of probes is wrong */
+    public List<ProbeKinds.Planned> plan(ServerConfig.Probes config) throws ConfigException {
+        return plan(config, () -> this);
+    }
+
+    /** Throws what a start would. */
+    public static void check(ServerConfig.Probes config) throws ConfigException {
+        plan(config, () -> {
+            throw new IllegalStateException("no node runs");
+        });
+    }
+
+    private static List<ProbeKinds.Planned> plan(ServerConfig.Probes config, Supplier<NodeProbes> node)
+            throws ConfigException {
+        Map<String, ProbeSpec> standard = new LinkedHashMap<>();
+        List.of("quorum", "disk", "certificates").forEach(kind -> addUnlessOff(standard, kind, config.intervalMs()));
+        addUnlessOff(standard, "canary", config.canaryIntervalMs());
+        try {
+            List<ProbeSpec> own = config.file() == null ? List.of() : read(config.file());
+            own.forEach(spec -> standard.remove(ProbeKinds.nameOf(spec)));
+            return kinds(node)
+                    .plan(Stream.concat(standard.values().stream(), own.stream())
+                            .toList());
+        } catch (IOException | YAMLException | RegistryException | IllegalArgumentException e) {
+            throw new ConfigException(List.of("probes.file " + config.file() + ": "
+                    + (e instanceof IOException ? "cannot be read" : e.getMessage())));
+        }
+    }
+
+    private static void addUnlessOff(Map<String, ProbeSpec> specs, String kind, long intervalMs) {
+        if (intervalMs > 0) {
+            specs.put(
+                    kind,
+                    ProbeSpec.newBuilder()
+                            .setKind(kind)
+                            .setInterval(Durations.fromMillis(Math.max(100, intervalMs)))
+                            .build());
+        }
+    }
+
+    private static List<ProbeSpec> read(Path file) throws IOException {
+        // All values are texts, which JSON for protobuf takes for numbers, too.
+        Resolver texts = new Resolver() {
+            @Override
+            protected void addImplicitResolvers() {}
+        };
+        LoaderOptions strict = new LoaderOptions();
+        strict.setAllowDuplicateKeys(false);
+        DumperOptions unused = new DumperOptions();
+        ProbeFile.Builder read = ProbeFile.newBuilder();
+        try (InputStream in = Files.newInputStream(file)) {
+            Object tree =
+                    new Yaml(new SafeConstructor(strict), new Representer(unused), unused, strict, texts).load(in);
+            ProtoJson.parse(new Gson().toJson(tree).getBytes(StandardCharsets.UTF_8), read);
+        }
+        if (read.hasNotify()) {
+            throw new IllegalArgumentException(
+                    "a node notifies nobody; leave that to an agent, or alert on its metrics");
+        }
+        return read.getProbesList();
+    }
+
+    private static ProbeKinds kinds(Supplier<NodeProbes> node) {
+        return new ProbeKinds()
+                .with(
+                        "quorum",
+                        params -> () -> Probe.Outcome.of(
+                                true,
+                                "a majority confirms entry "
+                                        + node.get()
+                                                .barrier
+                                                .confirm(deadline(params))
+                                                .logIndex()))
+                .with(
+                        "disk",
+                        params -> () -> Probe.Outcome.of(
+                                !node.get().disk.isLow(), (node.get().disk.freeBytes() >> 20) + " MiB free"))
+                .with(
+                        "certificates",
+                        params -> CertificateDays.of(
+                                params, () -> node.get().certificates.get()))
+                .with("canary", params -> () -> node.get().writeCanary(deadline(params)));
+    }
+
+    private static Deadline deadline(ProbeParams params) {
+        return Deadline.inMs(params.timeout().toMillis());
+    }
+
+    private Probe.Outcome writeCanary(Deadline deadline) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            RegionRow region = RegionStates.row(view);
+            if (!replica.isLeader()
+                    || (RegionStates.followsAnother(region)
+                            && ReplicatedScope.covers(region.getScope(), ConfigKind.CONFIG, Canary.NAME))) {
+                return Probe.Outcome.of(true, "another node writes it");
+            }
+        }
+        Command write = Commands.ofSystem(WriteCanaryRequest.getDefaultInstance(), "meshkit:canary");
+        CommandOutcome outcome = proposals.submit(Commands.withRequestId(write, RequestIds.next("canary")), deadline);
+        return Probe.Outcome.of(
+                !outcome.hasRejection(),
+                outcome.hasRejection() ? outcome.getRejection().getMessage() : "written");
+    }
+}

@@ -1,0 +1,97 @@
+package io.meshkit.server.probes;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.options.Scope;
+import io.meshkit.probes.ProbeScheduler;
+import io.meshkit.server.access.AccessState;
+import io.meshkit.server.access.Principal;
+import io.meshkit.server.access.Revalidation;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.ProbeResult;
+import io.omnirelay.mesh.control.v1.ProbeEventServiceGrpc;
+import io.omnirelay.mesh.control.v1.WatchProbesRequest;
+import io.omnirelay.transport.Errors;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Serves {@code WatchProbes}. Thread: any number. */
+public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceImplBase implements AutoCloseable {
+    private static final int READERS_MAX = 100;
+
+    private final ProbeScheduler scheduler;
+    private final AccessState access;
+    private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
+
+    public ProbeStreams(ProbeScheduler scheduler, AccessState access) {
+        this.scheduler = scheduler;
+        this.access = access;
+        scheduler.listen(result -> readers.forEach(reader -> reader.offer(List.of(result))));
+    }
+
+    @Override
+    public void watchProbes(WatchProbesRequest request, StreamObserver<ProbeResult> observer) {
+        Reader reader = new Reader((ServerCallStreamObserver<ProbeResult>) observer);
+        reader.call.setOnCancelHandler(() -> readers.remove(reader));
+        reader.call.setOnReadyHandler(() -> reader.offer(List.of()));
+        readers.add(reader);
+        if (readers.size() > READERS_MAX) {
+            reader.fail(RegistryException.of(
+                    ErrorCode.OVERLOADED, READERS_MAX + " streams watch this node's probes already", "close one"));
+        }
+        reader.offer(scheduler.latest());
+    }
+
+    @Override
+    public void close() {
+        readers.forEach(reader -> reader.fail(
+                RegistryException.of(ErrorCode.NO_LEADER, "this node is shutting down", "watch again later")));
+    }
+
+    private final class Reader {
+        final ServerCallStreamObserver<ProbeResult> call;
+        private final Principal principal = Principal.current();
+        private final Revalidation rights = Revalidation.current();
+        private final LinkedHashMap<String, ProbeResult> unsent = new LinkedHashMap<>();
+        private final Map<String, Long> newest = new HashMap<>();
+
+        Reader(ServerCallStreamObserver<ProbeResult> call) {
+            this.call = call;
+        }
+
+        synchronized void offer(List<ProbeResult> results) {
+            for (ProbeResult result : results) {
+                if (result.getRuns() > newest.getOrDefault(result.getProbe(), -1L)) {
+                    newest.put(result.getProbe(), result.getRuns());
+                    unsent.put(result.getProbe(), result);
+                }
+            }
+            try {
+                rights.check();
+                if (!new Principal(access.grants(principal.caller())).holds(Scope.SCOPE_READ)) {
+                    throw RegistryException.of(
+                            ErrorCode.FORBIDDEN,
+                            principal.name() + " may not use WatchProbes",
+                            "it needs mesh.read, not narrowed");
+                }
+                while (readers.contains(this) && call.isReady() && !unsent.isEmpty()) {
+                    call.onNext(unsent.pollFirstEntry().getValue());
+                }
+            } catch (RuntimeException e) {
+                fail(Waits.asRegistryException(e));
+            }
+        }
+
+        synchronized void fail(RegistryException why) {
+            if (readers.remove(this)) {
+                call.onError(Errors.toGrpc(why));
+            }
+        }
+    }
+}

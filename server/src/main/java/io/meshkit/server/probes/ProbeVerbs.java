@@ -1,0 +1,71 @@
+package io.meshkit.server.probes;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.DefaultSettableGauge;
+import com.codahale.metrics.MetricRegistry;
+import com.codahale.metrics.SettableGauge;
+import io.meshkit.probes.ProbeMetric;
+import io.meshkit.probes.ProbeScheduler;
+import io.meshkit.server.verbs.NodeVerbs;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.ListProbeHistoryRequest;
+import io.meshkit.v1.ListProbesRequest;
+import io.meshkit.v1.ProbeResult;
+import io.meshkit.v1.ProbeResults;
+import io.meshkit.v1.RunProbeRequest;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
+
+/** The results of a node's probes, as verbs, metrics and lines of its log. Thread: any number. */
+public record ProbeVerbs(ProbeScheduler scheduler) {
+    private static final Logger LOG = LoggerFactory.getLogger(ProbeVerbs.class);
+
+    /** By the full name of the request message. */
+    public Map<String, NodeVerbs.Handler> handlers() {
+        return Map.of(
+                NodeVerbs.name(ListProbesRequest.getDefaultInstance()),
+                        (request, principal, deadline) -> of(scheduler.latest()),
+                NodeVerbs.name(ListProbeHistoryRequest.getDefaultInstance()),
+                        (request, principal, deadline) ->
+                                of(scheduler.history(((ListProbeHistoryRequest) request).getName())),
+                NodeVerbs.name(RunProbeRequest.getDefaultInstance()),
+                        (request, principal, deadline) -> of(
+                                List.of(Waits.await(scheduler.run(((RunProbeRequest) request).getName()), deadline))));
+    }
+
+    private static ProbeResults of(List<ProbeResult> results) {
+        return ProbeResults.newBuilder().addAllResults(results).build();
+    }
+
+    /** For the probes that the scheduler has now. */
+    public void observe(MetricRegistry metrics) {
+        scheduler.latest().forEach(result -> measure(metrics, result));
+        scheduler.listen(result -> {
+            measure(metrics, result);
+            if (result.getChanged()) {
+                LOG.atLevel(result.getOk() ? Level.INFO : Level.WARN)
+                        .log(
+                                "probe {} {}: {}",
+                                result.getProbe(),
+                                result.getOk() ? "is healthy again" : "fails",
+                                result.getMessage());
+            }
+        });
+    }
+
+    private static void measure(MetricRegistry metrics, ProbeResult result) {
+        for (ProbeMetric metric : ProbeMetric.ALL) {
+            Number value = metric.value().apply(result);
+            if (metric.isCounter()) {
+                Counter counter = metrics.counter(metric.series(result));
+                counter.inc(value.longValue() - counter.getCount());
+            } else {
+                metrics.<SettableGauge<Number>>gauge(metric.series(result), () -> new DefaultSettableGauge<>(0))
+                        .setValue(value);
+            }
+        }
+    }
+}
