@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /**
  * The faults of a run and their times, as data.
@@ -53,5 +54,21 @@ public record Schedule(List<Step> steps) {
             }
         }
         return new Schedule(steps);
+    }
+
+    /** Each nemesis once, in that order and for as long as is given, with a quiet period before each. */
+    public static Schedule inOrder(List<String> nemeses, List<Long> lastMs, long quietMs) {
+        List<Step> steps = new ArrayList<>();
+        long at = quietMs;
+        for (int i = 0; i < nemeses.size(); i++) {
+            steps.add(new Step(nemeses.get(i), at, lastMs.get(i)));
+            at += lastMs.get(i) + quietMs;
+        }
+        return new Schedule(steps);
+    }
+
+    public Schedule only(Set<String> nemeses) {
+        return new Schedule(
+                steps.stream().filter(step -> nemeses.contains(step.nemesis())).toList());
     }
 }

@@ -1,71 +1,69 @@
 package io.meshkit.jepsen.report;
 
-import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.history.Event;
 import java.util.List;
 import java.util.Locale;
 
 /** {@code junit.xml}: one test case per judgement and per fault; unknown is an error, never a pass. */
-final class JunitXml {
+public final class JunitXml {
     private static final double NANOS_PER_SECOND = 1e9;
 
-    private JunitXml() {}
+    private final String program;
+    private final StringBuilder cases = new StringBuilder();
+    private int all;
+    private int failures;
+    private int errors;
+    private int skipped;
 
-    static String of(RunResult result) {
-        StringBuilder cases = new StringBuilder();
-        int failures = 0;
-        int errors = 0;
-        for (Judgement judgement : result.judgements()) {
-            failures += judgement.verdict() == Verdict.INVALID ? 1 : 0;
-            errors += judgement.verdict() == Verdict.UNKNOWN ? 1 : 0;
-            testCase(
-                    cases,
-                    judgement.title(),
-                    switch (judgement.verdict()) {
-                        case VALID -> "";
-                        case INVALID -> element("failure", judgement.reason(), judgement.toText());
-                        case UNKNOWN -> element("error", judgement.reason(), judgement.toText());
-                    });
-        }
-        for (Fault fault : result.faults()) {
-            errors += fault.hasShown() ? 0 : 1;
-            testCase(
-                    cases,
-                    "fault " + fault.name() + " on " + fault.target(),
-                    fault.hasShown() ? "" : element("error", "no evidence that it had an effect", ""));
-        }
-        for (TestInfo.Skipped skipped : result.test().skipped()) {
-            testCase(cases, skipped.what(), "      <skipped message=\"" + escaped(skipped.why()) + "\"/>\n");
-        }
-        int all = result.judgements().size()
-                + result.faults().size()
-                + result.test().skipped().size();
-        return String.format(
-                Locale.ROOT,
-                """
-                <?xml version="1.0" encoding="UTF-8"?>
-                <testsuites>
-                  <testsuite name="jepsen.%s" tests="%d" failures="%d" errors="%d" skipped="%d" time="%.3f">
-                %s  </testsuite>
-                </testsuites>
-                """,
-                escaped(result.test().name()),
-                all,
-                failures,
-                errors,
-                result.test().skipped().size(),
-                seconds(result.history().events()),
-                cases);
+    public JunitXml(String program) {
+        this.program = program;
     }
 
-    private static void testCase(StringBuilder cases, String name, String content) {
-        cases.append("    <testcase classname=\"jepsen\" name=\"").append(escaped(name));
-        if (content.isEmpty()) {
-            cases.append("\"/>\n");
-        } else {
-            cases.append("\">\n").append(content).append("    </testcase>\n");
-        }
+    static String of(RunResult result) {
+        JunitXml xml = new JunitXml("jepsen");
+        result.judgements().forEach(each -> xml.add(each.title(), each.verdict(), each.reason(), each.toText()));
+        result.faults()
+                .forEach(fault -> xml.add(
+                        "fault " + fault.name() + " on " + fault.target(),
+                        fault.hasShown() ? Verdict.VALID : Verdict.UNKNOWN,
+                        "no evidence that it had an effect",
+                        ""));
+        result.test().skipped().forEach(each -> xml.skip(each.what(), each.why()));
+        return xml.suite(result.test().name(), seconds(result.history().events()));
+    }
+
+    /** Reason and details are shown unless it is valid. */
+    public void add(String name, Verdict verdict, String reason, String details) {
+        failures += verdict == Verdict.INVALID ? 1 : 0;
+        errors += verdict == Verdict.UNKNOWN ? 1 : 0;
+        testCase(
+                name,
+                verdict == Verdict.VALID
+                        ? ""
+                        : element(verdict == Verdict.INVALID ? "failure" : "error", reason, details));
+    }
+
+    public void skip(String name, String why) {
+        skipped++;
+        testCase(name, "      <skipped message=\"" + escaped(why) + "\"/>\n");
+    }
+
+    public String suite(String name, double seconds) {
+        return String.format(
+                Locale.ROOT, """
+                <?xml version="1.0" encoding="UTF-8"?>
+                <testsuites>
+                  <testsuite name="%s" tests="%d" failures="%d" errors="%d" skipped="%d" time="%.3f">
+                %s  </testsuite>
+                </testsuites>
+                """, escaped(program + "." + name), all, failures, errors, skipped, seconds, cases);
+    }
+
+    private void testCase(String name, String content) {
+        all++;
+        cases.append("    <testcase classname=\"" + program + "\" name=\"").append(escaped(name));
+        cases.append(content.isEmpty() ? "\"/>\n" : "\">\n" + content + "    </testcase>\n");
     }
 
     private static String element(String name, String message, String content) {

@@ -16,6 +16,9 @@ public final class Report {
     public static final String VERDICT = "verdict.txt";
     public static final String HTML = "report.html";
 
+    /** In place of the others, if no fault could be injected: why not. */
+    public static final String SKIPPED = "skipped.txt";
+
     private Report() {}
 
     /**

@@ -41,7 +41,7 @@ final class InsideSandbox {
         if (!skips.skipped().isEmpty() && skips.doable().isEmpty()) {
             Files.createDirectories(options.out());
             Files.writeString(
-                    options.out().resolve(Matrix.SKIPPED),
+                    options.out().resolve(Report.SKIPPED),
                     skips.skipped().stream()
                             .map(skip -> skip.what() + ": " + skip.why() + "\n")
                             .collect(Collectors.joining()));

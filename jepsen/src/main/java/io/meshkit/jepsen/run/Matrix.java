@@ -16,7 +16,6 @@ import java.util.Locale;
 
 /** The table of verdicts, workload by fault. Thread: one. */
 final class Matrix {
-    static final String SKIPPED = "skipped.txt";
 
     private final List<String> workloads;
     private final List<String> nemeses;
@@ -79,7 +78,7 @@ final class Matrix {
 
     /** Reads the result of a run with that workload, perhaps among others; without a result the verdict is unknown. */
     static Cell read(String workload, String nemesis, Path directory) throws IOException {
-        Path skipped = directory.resolve(SKIPPED);
+        Path skipped = directory.resolve(Report.SKIPPED);
         if (Files.exists(skipped)) {
             return new Cell(
                     workload,

@@ -1,7 +1,6 @@
 package io.meshkit.jepsen.run;
 
 import io.meshkit.jepsen.client.Transports;
-import io.meshkit.jepsen.cluster.Distribution;
 import io.meshkit.jepsen.nemesis.Nemeses;
 import io.meshkit.jepsen.run.Matrix.Manner;
 import java.io.IOException;
@@ -11,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -37,9 +35,6 @@ import picocli.CommandLine.Spec;
 public final class MatrixCommand implements Callable<Integer> {
     private static final int USAGE_WIDTH = 100;
 
-    /** Time besides the load: start, warm-up, recovery and checks on a busy machine. */
-    private static final long EXTRA_SECONDS = 600;
-
     @Spec
     CommandSpec spec;
 
@@ -53,7 +48,10 @@ public final class MatrixCommand implements Callable<Integer> {
             description = "Default: all but upgrade, which needs a former version, and those of the workload own.")
     List<String> nemeses = new ArrayList<>();
 
-    @Option(names = "--time-limit", paramLabel = "SECONDS", description = "Of each load. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--time-limit",
+            paramLabel = "SECONDS",
+            description = "Of each load; install gets 50 at least. Default: ${DEFAULT-VALUE}.")
     int timeLimit = 60;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second. Default: ${DEFAULT-VALUE}.")
@@ -125,46 +123,18 @@ public final class MatrixCommand implements Callable<Integer> {
     }
 
     private void runOne(String together, String nemesis, Path of) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(Distribution.jepsen(List.of(
+        // A fault that needs more load than is left would not be injected.
+        long seconds = Math.max(timeLimit, 2 * Nemeses.of(nemesis).needsLoad().toSeconds());
+        List<String> arguments = List.of(
                 "run",
                 "--workload=" + together,
                 "--nemesis=" + nemesis,
-                "--time-limit=" + timeLimit,
+                "--time-limit=" + seconds,
                 String.format(Locale.ROOT, "--rate=%s", rate),
                 "--seed=" + seed,
                 "--transport=" + transport,
-                "--out=" + of)));
+                "--out=" + of);
         Path log = of.resolveSibling(of.getFileName() + ".txt");
-        Process process = new ProcessBuilder(command)
-                .redirectErrorStream(true)
-                .redirectInput(Path.of("/dev/null").toFile())
-                .redirectOutput(log.toFile())
-                .start();
-        Thread stopper = new Thread(() -> end(process), "stop-run");
-        Runtime.getRuntime().addShutdownHook(stopper);
-        try {
-            if (!process.waitFor(timeLimit + EXTRA_SECONDS, TimeUnit.SECONDS)) {
-                end(process);
-            }
-        } finally {
-            end(process);
-            try {
-                Runtime.getRuntime().removeShutdownHook(stopper);
-            } catch (IllegalStateException e) {
-                // This process is ending, and the hook is already running.
-            }
-        }
-    }
-
-    private static void end(Process process) {
-        process.destroy(); // The sandbox ends everything that it started.
-        try {
-            if (!process.waitFor(60, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
-        }
+        ChildRun.run(arguments, log, seconds);
     }
 }

@@ -66,12 +66,15 @@ final class Run {
     RunResult run() throws IOException, InterruptedException {
         Random seeds = new Random(options.seed());
         Random ofFaults = new Random(seeds.nextLong());
-        Schedule schedule = Schedule.of(
-                List.copyOf(nemeses.keySet()),
-                TimeUnit.SECONDS.toMillis(options.timeLimitSeconds()),
-                options.quietMs(),
-                options.faultMs(),
-                ofFaults);
+        Schedule schedule = !options.stepsMs().isEmpty()
+                ? Schedule.inOrder(options.nemeses(), options.stepsMs(), options.quietMs())
+                        .only(nemeses.keySet())
+                : Schedule.of(
+                        List.copyOf(nemeses.keySet()),
+                        TimeUnit.SECONDS.toMillis(options.timeLimitSeconds()),
+                        options.quietMs(),
+                        options.faultMs(),
+                        ofFaults);
         Workload workload = Workloads.of(
                 options.workloads(),
                 new Plan(

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -115,6 +116,13 @@ public final class RunCommand implements Callable<Integer> {
     long faultMs = OFTEN;
 
     @Option(
+            names = "--steps",
+            paramLabel = "MS",
+            split = ",",
+            description = "How long each --nemesis lasts; they then come once, in their order.")
+    List<Long> stepsMs = new ArrayList<>();
+
+    @Option(
             names = "--former",
             paramLabel = "DIR",
             description =
@@ -185,6 +193,13 @@ public final class RunCommand implements Callable<Integer> {
         if (timeLimit < 1 || !(rate > 0) || quietMs < 1 || faultMs < 1) {
             throw wrong("--time-limit, --rate, --quiet and --fault must be positive");
         }
+        if (!stepsMs.isEmpty()
+                && (stepsMs.size() != nemeses.size()
+                        || asked.contains(MirrorRun.WORKLOAD)
+                        || Collections.min(stepsMs) < 1
+                        || stepsMs.stream().mapToLong(ms -> ms + quietMs).sum() > timeLimit * 1_000L)) {
+            throw wrong("--steps needs a positive time for each --nemesis, within --time-limit, and is not for mirror");
+        }
         if (!(applications >= 0)) {
             throw wrong("--applications must not be negative");
         }
@@ -208,6 +223,7 @@ public final class RunCommand implements Callable<Integer> {
                     drawn,
                     quietMs,
                     faultMs,
+                    stepsMs,
                     directory.toAbsolutePath().normalize(),
                     former == null ? Distribution.own() : Distribution.in(former),
                     applications,
@@ -252,6 +268,7 @@ public final class RunCommand implements Callable<Integer> {
         if (!nemeses.isEmpty()) {
             line.addAll(List.of("--nemesis", String.join(",", nemeses)));
         }
+        stepsMs.forEach(ms -> line.add("--steps=" + ms));
         if (!required.isEmpty()) {
             line.addAll(List.of("--require", String.join(",", required)));
         }
@@ -305,7 +322,7 @@ public final class RunCommand implements Callable<Integer> {
     }
 
     /** The workloads that can be both run on one quorum and checked. */
-    static List<String> runnable() {
+    public static List<String> runnable() {
         return Workloads.names().stream().filter(Checkers.workloads()::contains).toList();
     }
 }

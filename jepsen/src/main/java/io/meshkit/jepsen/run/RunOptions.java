@@ -19,6 +19,7 @@ import java.util.List;
  * @param seed             for the operations and the faults
  * @param quietMs          time between two faults
  * @param faultMs          mean duration of a fault
+ * @param stepsMs          duration of each of the nemeses, which then come once and in order; empty: random rounds
  * @param out              directory for all results; absolute
  * @param first            the version that every node runs at first
  * @param writes           writes per second by applications; 0 for no applications
@@ -36,6 +37,7 @@ record RunOptions(
         long seed,
         long quietMs,
         long faultMs,
+        List<Long> stepsMs,
         Path out,
         Distribution first,
         double writes,

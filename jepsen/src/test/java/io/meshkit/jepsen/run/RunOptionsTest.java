@@ -51,6 +51,7 @@ class RunOptionsTest {
                 1,
                 1,
                 1,
+                List.of(),
                 Path.of("/"),
                 Distribution.own(),
                 0,
