@@ -33,8 +33,12 @@
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-probes</artifactId>
+    </dependency>
+    <dependency>
+      <!-- For the package chaos alone, which runs as a program of its own. -->
+      <groupId>io.meshkit</groupId>
       <artifactId>meshkit-jepsen</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>
@@ -68,6 +72,10 @@
     <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.eclipse.angus</groupId>
+      <artifactId>angus-mail</artifactId>
     </dependency>
     <dependency>
       <groupId>org.yaml</groupId>
@@ -104,6 +112,11 @@
     <dependency>
       <groupId>org.webjars.npm</groupId>
       <artifactId>axe-core</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.github.davidmoten</groupId>
+      <artifactId>subethasmtp</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -9,6 +9,7 @@ import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.FileTrouble;
 import io.omnirelay.cli.output.NotedOutput;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.probe.ProbeCommand;
 import io.omnirelay.cli.quorum.DoctorCommand;
 import io.omnirelay.cli.quorum.QuorumCommand;
 import io.omnirelay.cli.quorum.TopCommand;
@@ -72,6 +73,7 @@ public final class Main {
                         MeshCommand.class,
                         TopCommand.class,
                         DoctorCommand.class,
+                        ProbeCommand.class,
                         ConsoleCommand.class,
                         CompletionCommand.class,
                         ServerCommand.class));
@@ -111,7 +113,7 @@ public final class Main {
     }
 
     /** Silences the logs of libraries: they would mix with the output that people and programs read. */
-    static void beQuiet(Streams streams) {
+    public static void beQuiet(Streams streams) {
         if (isDebug(streams)) {
             return;
         }
@@ -191,6 +193,9 @@ public final class Main {
                 }
                 if (type == ServerCommand.class) {
                     return type.cast(new ServerCommand(streams));
+                }
+                if (type == ProbeCommand.class) {
+                    return type.cast(new ProbeCommand(streams));
                 }
                 if (type == TopCommand.class) {
                     return type.cast(new TopCommand(streams));
@@ -286,7 +291,8 @@ public final class Main {
                 .orElse("");
     }
 
-    private static int failed(Exception e, CommandSpec command, boolean json, Streams streams) {
+    /** Shows what a command has thrown; returns its exit code. */
+    public static int failed(Exception e, CommandSpec command, boolean json, Streams streams) {
         if (isDebug(streams)) {
             e.printStackTrace(streams.err());
         }

@@ -29,6 +29,11 @@ record Program(String name, String description, String mainClass, String options
                     "io.meshkit.jepsen.Main",
                     "OMNIRELAY_JEPSEN_JAVA_OPTS"),
             new Program(
+                    "chaos",
+                    "Runs scenarios of faults, and judges them by their objectives.",
+                    "io.omnirelay.cli.chaos.ChaosCommand",
+                    "OMNIRELAY_CHAOS_JAVA_OPTS"),
+            new Program(
                     "bench",
                     "Measures a quorum, alone or beside others.",
                     "io.meshkit.bench.Main",

@@ -88,17 +88,23 @@ class ArchitectureTest {
                                     "io.meshkit.storage..",
                                     "io.meshkit.domain..",
                                     "io.meshkit.raft..",
+                                    "io.meshkit.probes",
                                     // It reads other regions as any client does.
                                     "io.meshkit.client",
                                     "io.omnirelay.transport..",
                                     "io.omnirelay.session.v1..",
                                     "io.omnirelay.pki"))),
             new Layer("io.meshkit.process"),
+            new Layer("io.meshkit.probes", contract()),
             new Layer(
                     "io.omnirelay.cli",
                     contract()
                             .or(resideInAnyPackage(
-                                    "io.meshkit.client..", "io.omnirelay.transport..", "io.omnirelay.pki"))),
+                                    "io.meshkit.client..",
+                                    "io.meshkit.probes",
+                                    "io.meshkit.jepsen..",
+                                    "io.omnirelay.transport..",
+                                    "io.omnirelay.pki"))),
             new Layer(
                     "io.meshkit.jepsen",
                     contract()
@@ -264,6 +270,20 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.meshkit.client.internal..")
+                .check(CLASSES);
+    }
+
+    /** The other commands run from a jar without it. */
+    @Test
+    void jepsen_isKnownToNoCommandButChaos() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.omnirelay.cli..")
+                .and()
+                .resideOutsideOfPackage("io.omnirelay.cli.chaos")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("io.meshkit.jepsen..", "io.omnirelay.cli.chaos")
                 .check(CLASSES);
     }
 

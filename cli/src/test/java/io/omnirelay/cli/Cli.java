@@ -1,5 +1,6 @@
 package io.omnirelay.cli;
 
+import io.omnirelay.cli.chaos.ChaosCommand;
 import io.omnirelay.cli.output.Streams;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -7,6 +8,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -53,7 +55,10 @@ public final class Cli {
                 terminal,
                 terminal,
                 environment);
-        int exitCode = Main.run(args, streams);
+        // As a child process it would write past these streams.
+        int exitCode = args.length > 0 && args[0].equals("chaos")
+                ? ChaosCommand.execute(streams, Arrays.copyOfRange(args, 1, args.length))
+                : Main.run(args, streams);
         streams.flush();
         String shown = out instanceof ByteArrayOutputStream bytes ? bytes.toString(StandardCharsets.UTF_8) : "";
         return new Result(exitCode, shown, err.toString(StandardCharsets.UTF_8));

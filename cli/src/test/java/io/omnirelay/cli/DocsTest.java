@@ -113,7 +113,8 @@ class DocsTest {
     }
 
     private static boolean isOfThisProgram(String word) {
-        return Set.of("mesh", "quorum", "doctor", "console", "completion").contains(word);
+        return Set.of("mesh", "quorum", "doctor", "probe", "console", "completion")
+                .contains(word);
     }
 
     private static String withoutBlocks(String text) {

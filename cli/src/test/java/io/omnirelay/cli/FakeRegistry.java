@@ -20,11 +20,13 @@ import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.ExperimentServiceGrpc;
 import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.OwnershipServiceGrpc;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PolicyServiceGrpc;
+import io.meshkit.v1.ProbeServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.QuotaServiceGrpc;
 import io.meshkit.v1.RebalanceServiceGrpc;
@@ -74,6 +76,8 @@ final class FakeRegistry implements AutoCloseable {
             PolicyServiceGrpc.getServiceDescriptor(),
             QuotaServiceGrpc.getServiceDescriptor(),
             DiscoveryServiceGrpc.getServiceDescriptor(),
+            ProbeServiceGrpc.getServiceDescriptor(),
+            ExperimentServiceGrpc.getServiceDescriptor(),
             TransactionServiceGrpc.getServiceDescriptor(),
             LeadershipServiceGrpc.getServiceDescriptor(),
             LeaseServiceGrpc.getServiceDescriptor(),

@@ -13,6 +13,7 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.PlainScalar;
 import io.omnirelay.transport.json.WellKnownReader;
+import java.io.InputStream;
 import java.math.BigDecimal;
 import java.text.ParseException;
 import java.util.ArrayList;
@@ -37,6 +38,18 @@ public final class MessageReader {
 
     public MessageReader(Faults faults) {
         this.faults = faults;
+    }
+
+    /**
+     * Merges a file with one message into the builder.
+     *
+     * @throws io.meshkit.api.RegistryException INVALID_REQUEST, with the place of each fault
+     */
+    public static <B extends Message.Builder> B readFile(String file, InputStream standardInput, B into) {
+        Faults faults = new Faults(file);
+        new MessageReader(faults).read(YamlText.parse(file, YamlText.read(file, standardInput)), "", into);
+        faults.throwIfAny();
+        return into;
     }
 
     /**

@@ -10,6 +10,7 @@ import io.meshkit.v1.Approval;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.Experiment;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.JoinToken;
 import io.meshkit.v1.Leadership;
@@ -134,6 +135,7 @@ public enum RecordKind {
             case IssuingPolicy policy -> policy.getName();
             case Revocation revocation -> revocation.getId();
             case QuorumMemberRecord member -> member.getNode();
+            case Experiment experiment -> "latest";
             case Replication replication -> "mesh";
             default ->
                 throw new IllegalArgumentException(

@@ -47,7 +47,7 @@ final class AuditCommand {
                             names = "--kind",
                             paramLabel = "KIND",
                             description =
-                                    "peer, cluster, shard, config, leadership, role, binding, token, join_token, certificate, revocation, issuing_policy, member, action_policy, approval, namespace_quota, worker, rebalance_policy, rebalance_plan, service or replication.")
+                                    "peer, cluster, shard, config, leadership, role, binding, token, join_token, certificate, revocation, issuing_policy, member, action_policy, approval, namespace_quota, worker, rebalance_policy, rebalance_plan, service, experiment or replication.")
                     @Nullable
                     String kind,
             @Option(

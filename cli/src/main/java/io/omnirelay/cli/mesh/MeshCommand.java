@@ -50,6 +50,8 @@ public final class MeshCommand {
             QuotasCommand.class,
             AuditCommand.class,
             EventsCommand.class,
+            ProbesCommand.class,
+            ExperimentsCommand.class,
             TransactCommand.class,
             ImportCommand.class,
             ApplyCommand.class,

@@ -157,7 +157,7 @@ public final class Session implements AutoCloseable {
                 .build();
     }
 
-    ClientContext context() {
+    public ClientContext context() {
         return context;
     }
 

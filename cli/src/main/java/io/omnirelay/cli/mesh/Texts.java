@@ -4,9 +4,7 @@ import com.google.protobuf.Descriptors.EnumDescriptor;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
-import io.omnirelay.cli.file.Faults;
 import io.omnirelay.cli.file.MessageReader;
-import io.omnirelay.cli.file.YamlText;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import java.util.List;
@@ -42,8 +40,6 @@ final class Texts {
         if (file == null) {
             return;
         }
-        Faults faults = new Faults(file);
-        new MessageReader(faults).read(YamlText.parse(file, YamlText.read(file, streams.in())), "", into);
-        faults.throwIfAny();
+        MessageReader.readFile(file, streams.in(), into);
     }
 }

@@ -12,6 +12,8 @@ import io.omnirelay.cli.mesh.Session;
 import io.omnirelay.cli.mesh.Without;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -64,6 +66,9 @@ final class UpCommand implements Callable<Integer> {
     @Nullable
     List<String> regions;
 
+    @Option(names = "--chaos", description = "Of a new quorum: it allows experiments, and writes a canary for probes.")
+    boolean chaos;
+
     @Option(
             names = "--detach",
             negatable = true,
@@ -90,6 +95,8 @@ final class UpCommand implements Callable<Integer> {
                 new UpReport(layout, quorum.up(layout), quorum.global().format(), quorum.streams());
         if (!QuorumFiles.exist(layout)) {
             create(layout, report.text());
+        } else if (chaos) {
+            quorum.streams().err().println("note: --chaos changes no quorum that exists; see chaos.enabled");
         }
         List<Endpoint> endpoints = ClientContext.load(layout.clientYaml()).endpoints();
         if (!isAsked(endpoints)) {
@@ -156,6 +163,14 @@ final class UpCommand implements Callable<Integer> {
         List<NodeSpec> specs = NodeSpec.plan(count, base);
         Ports.checkFree(specs);
         String token = QuorumFiles.create(layout, specs);
+        if (chaos) {
+            for (NodeSpec spec : specs) {
+                Files.writeString(
+                        layout.config(spec.node()),
+                        "chaos: {enabled: true}\nprobes: {canary-interval-ms: 2000}\n",
+                        StandardOpenOption.APPEND);
+            }
+        }
         out.println("Made a new quorum of " + count + " in " + layout.directory());
         out.println("Administrator's token, shown once (kept in " + layout.adminToken() + "): " + token);
         out.flush();

@@ -1,29 +1,22 @@
 package io.omnirelay.cli.server;
 
-import com.google.protobuf.Message;
-import io.grpc.MethodDescriptor;
-import io.meshkit.api.RegistryException;
-import io.meshkit.client.Endpoint;
 import io.meshkit.v1.ListSettingsReloadsRequest;
 import io.meshkit.v1.ListSettingsReloadsResponse;
 import io.meshkit.v1.ReloadSettingsRequest;
 import io.meshkit.v1.SettingChange;
 import io.meshkit.v1.SettingsReload;
 import io.meshkit.v1.SettingsServiceGrpc;
+import io.omnirelay.cli.mesh.EveryNode;
 import io.omnirelay.cli.mesh.GlobalOptions;
-import io.omnirelay.cli.mesh.Session;
 import io.omnirelay.cli.mesh.Without;
-import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -70,10 +63,11 @@ public final class ServerCommand {
                         + " and the settings that wait for a restart."
             })
     int reloads() {
-        return ask(
-                SettingsServiceGrpc.getListSettingsReloadsMethod(),
-                ListSettingsReloadsRequest.getDefaultInstance(),
-                this::show);
+        return new EveryNode(global, streams)
+                .ask(
+                        SettingsServiceGrpc.getListSettingsReloadsMethod(),
+                        ListSettingsReloadsRequest.getDefaultInstance(),
+                        this::show);
     }
 
     @Command(
@@ -82,42 +76,17 @@ public final class ServerCommand {
                         + " its settings, and says why."
             })
     int reload() {
-        return ask(
-                SettingsServiceGrpc.getReloadSettingsMethod(),
-                ReloadSettingsRequest.getDefaultInstance(),
-                answers -> show(answers.stream()
-                        .map(answer -> ListSettingsReloadsResponse.newBuilder()
-                                .setNode(answer.getNode())
-                                .addReloads(answer.getReload())
-                                .addAllWaiting(answer.getReload().getWaitingList())
-                                .build())
-                        .toList()));
-    }
-
-    /** Asks each node, and shows the answers and errors. Returns the exit code of the first error, else 0. */
-    private <Q extends Message, R extends Message> int ask(
-            MethodDescriptor<Q, R> method, Q request, Consumer<List<R>> show) {
-        int exitCode = 0;
-        List<R> answers = new ArrayList<>();
-        try (Session session = Session.ofOneRegion(global, streams)) {
-            if (global.node() != null) {
-                show.accept(List.of(session.call(method, request)));
-                return 0;
-            }
-            for (Endpoint endpoint : session.client().endpoints()) {
-                try {
-                    answers.add(session.client()
-                            .call(method, request, session.settings().withNode(endpoint.node())));
-                } catch (RegistryException e) {
-                    int code = ErrorPrinter.print(e.detail(), global.format() == Format.JSON, streams);
-                    exitCode = exitCode == 0 ? code : exitCode;
-                }
-            }
-        }
-        if (!answers.isEmpty()) {
-            show.accept(answers);
-        }
-        return exitCode;
+        return new EveryNode(global, streams)
+                .ask(
+                        SettingsServiceGrpc.getReloadSettingsMethod(),
+                        ReloadSettingsRequest.getDefaultInstance(),
+                        answers -> show(answers.stream()
+                                .map(answer -> ListSettingsReloadsResponse.newBuilder()
+                                        .setNode(answer.getNode())
+                                        .addReloads(answer.getReload())
+                                        .addAllWaiting(answer.getReload().getWaitingList())
+                                        .build())
+                                .toList()));
     }
 
     private void show(List<ListSettingsReloadsResponse> nodes) {

@@ -2,6 +2,7 @@ package io.omnirelay.cli.surface;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.probes.ProbeMetric;
 import io.meshkit.server.observe.MetricFamilies;
 import io.meshkit.server.observe.MetricFamily;
 import java.lang.classfile.ClassModel;
@@ -35,6 +36,7 @@ class MetricTableTest {
 
     private static Set<String> inCode() {
         Set<String> names = new TreeSet<>();
+        ProbeMetric.ALL.forEach(metric -> names.add(metric.name()));
         for (ClassModel model : ClassFiles.models(MetricFamilies.class)) {
             if (model.thisClass().asInternalName().endsWith("Families")) {
                 continue;

@@ -1,0 +1,192 @@
+package io.omnirelay.cli.chaos;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.v1.NotifyTargets;
+import io.meshkit.v1.Scenario;
+import io.meshkit.v1.ScenarioFile;
+import io.meshkit.v1.SuiteResult;
+import io.meshkit.v1.SuiteRun;
+import io.omnirelay.cli.Main;
+import io.omnirelay.cli.file.MessageReader;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.report.MessageLines;
+import io.omnirelay.cli.report.Receiver;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code omnirelay chaos}. */
+@Command(
+        name = "omnirelay chaos",
+        description = "Runs scenarios of faults, and judges them by their objectives.",
+        synopsisSubcommandLabel = "COMMAND",
+        footer = {"", "Exit code: 0 all valid, 1 any invalid, 2 any unknown or skipped, or an error."})
+public final class ChaosCommand {
+    private static final String FILE = "chaos-scenarios.yaml";
+    private static final String HISTORY = "A line for each run. Default: history.jsonl beside the run's directory.";
+    private static final int SEND_ATTEMPTS = 3;
+
+    private static final Table<Scenario> SCENARIOS = Table.<Scenario>builder()
+            .name("ID", Scenario::getId)
+            .text("TAGS", scenario -> String.join(",", scenario.getTagsList()))
+            .prose("DESCRIPTION", Scenario::getDescription)
+            .build();
+
+    @Option(
+            names = {"-h", "--help"},
+            usageHelp = true,
+            scope = CommandLine.ScopeType.INHERIT,
+            description = "Print this help.")
+    boolean help;
+
+    private final Streams streams;
+
+    private ChaosCommand(Streams streams) {
+        this.streams = streams;
+    }
+
+    public static void main(String[] args) {
+        Streams streams = Streams.ofProcess();
+        Main.beQuiet(streams);
+        System.exit(execute(streams, args));
+    }
+
+    public static int execute(Streams streams, String... args) {
+        int exitCode = new CommandLine(new ChaosCommand(streams))
+                .setExecutionExceptionHandler((e, command, parsed) -> {
+                    Main.failed(e, command.getCommandSpec(), false, streams);
+                    return Verdict.UNKNOWN.exitCode();
+                })
+                .execute(args);
+        streams.flush();
+        return exitCode;
+    }
+
+    @Command(description = "Checks a file of scenarios, and runs nothing.")
+    int lint(@Parameters(paramLabel = "FILE", description = FILE) Path file) {
+        streams.out().println(read(file).getScenariosCount() + " scenarios, no problems");
+        return 0;
+    }
+
+    @Command(description = "Lists the scenarios of a file.")
+    int list(@Parameters(paramLabel = "FILE", description = FILE) Path file) {
+        SCENARIOS.print(read(file).getScenariosList(), streams);
+        return 0;
+    }
+
+    @Command(description = "Runs scenarios, writes reports, and notifies whom the file names.")
+    int run(
+            @Parameters(paramLabel = "FILE", description = FILE) Path file,
+            @Mixin RunFlags flags,
+            @Option(names = "--out", paramLabel = "DIR", description = "A new one. Default: chaos-runs/TIME.") @Nullable
+                    Path named,
+            @Option(names = "--history", paramLabel = "FILE", description = HISTORY) @Nullable Path history)
+            throws IOException, InterruptedException {
+        ScenarioFile read = read(file);
+        List<Scenario> scenarios = flags.select(read);
+        Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+        Path out = (named == null ? Path.of("chaos-runs", now.toString().replace(":", "")) : named)
+                .toAbsolutePath()
+                .normalize();
+        try (Stream<Path> there = Files.list(Files.createDirectories(out))) {
+            if (there.findAny().isPresent()) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST, out + " is not empty", "Name a new directory with --out.");
+            }
+        }
+        SuiteRun.Builder run = SuiteRun.newBuilder()
+                .setStartedAt(Timestamps.fromMillis(now.toEpochMilli()))
+                .setSeed(flags.seed);
+        try (Suite suite = new Suite(flags, out)) {
+            for (Scenario scenario : scenarios) {
+                SuiteResult result = suite.run(scenario);
+                run.addResults(result);
+                streams.out().println(SuiteReport.line(result));
+                streams.flush();
+            }
+        }
+        return publish(new SuiteReport(run.build()), out, history, Receiver.of(read.getNotify(), file));
+    }
+
+    @Command(description = "Writes the same reports for results of any suite, beside their file.")
+    int report(
+            @Parameters(paramLabel = "RESULTS", description = "In the form of a run's report.json.") Path results,
+            @Option(names = "--history", paramLabel = "FILE", description = HISTORY) @Nullable Path history,
+            @Option(
+                            names = "--notify",
+                            paramLabel = "FILE",
+                            description = "With what notify has in a file of scenarios.")
+                    @Nullable
+                    Path notify)
+            throws IOException, InterruptedException {
+        SuiteRun run = MessageReader.readFile(results.toString(), streams.in(), SuiteRun.newBuilder())
+                .build();
+        List<Receiver> receivers = notify == null
+                ? List.of()
+                : Receiver.of(
+                        MessageReader.readFile(notify.toString(), streams.in(), NotifyTargets.newBuilder())
+                                .build(),
+                        notify);
+        run.getResultsList().forEach(result -> streams.out().println(SuiteReport.line(result)));
+        return publish(
+                new SuiteReport(run), results.toAbsolutePath().normalize().resolveSibling(""), history, receivers);
+    }
+
+    private ScenarioFile read(Path file) {
+        ScenarioFile read = MessageReader.readFile(file.toString(), streams.in(), ScenarioFile.newBuilder())
+                .build();
+        List<String> problems = ScenarioLint.of(read);
+        if (!problems.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    file + ":\n" + String.join("\n", problems),
+                    "docs/chaos.md has the fields of a scenario.");
+        }
+        var unused = Receiver.of(read.getNotify(), file);
+        return read;
+    }
+
+    private int publish(SuiteReport report, Path out, @Nullable Path history, List<Receiver> receivers)
+            throws IOException, InterruptedException {
+        Path page =
+                report.write(out, new MessageLines(history == null ? out.resolveSibling("history.jsonl") : history));
+        streams.out().println(report.summary() + "; " + page);
+        Receiver.Notice notice = new Receiver.Notice(
+                "Scenarios " + report.summary(),
+                report.run().getResultsList().stream().map(SuiteReport::line).toList(),
+                report.run());
+        for (Receiver receiver : receivers) {
+            send(receiver, notice);
+        }
+        return report.verdict().exitCode();
+    }
+
+    /** A receiver that is away does not change the verdict. */
+    private void send(Receiver receiver, Receiver.Notice notice) throws InterruptedException {
+        for (int attempt = 0; attempt < SEND_ATTEMPTS; attempt++) {
+            TimeUnit.SECONDS.sleep(attempt);
+            try {
+                receiver.send(notice);
+                return;
+            } catch (IOException e) {
+                streams.err().println(Visible.line("note: " + receiver + " was not told: " + e));
+            }
+        }
+    }
+}

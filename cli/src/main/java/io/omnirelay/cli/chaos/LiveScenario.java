@@ -1,0 +1,122 @@
+package io.omnirelay.cli.chaos;
+
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_INVALID;
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_SKIPPED;
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_UNKNOWN;
+
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.history.History;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.jepsen.report.Fault;
+import io.meshkit.jepsen.report.Report;
+import io.meshkit.jepsen.report.RunResult;
+import io.meshkit.jepsen.report.TestInfo;
+import io.meshkit.v1.Experiment;
+import io.meshkit.v1.ExperimentPlan;
+import io.meshkit.v1.ExperimentServiceGrpc;
+import io.meshkit.v1.ExperimentState;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.QuorumMember;
+import io.meshkit.v1.Scenario;
+import io.meshkit.v1.ScenarioStep;
+import io.omnirelay.cli.mesh.Experimenter;
+import io.omnirelay.cli.output.Names;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** A scenario of experiments, on a running quorum, under a load of its own. It leaves what a run of jepsen leaves. */
+record LiveScenario(Scenario scenario, MeshKitClient client, String ticket, Judge judge) {
+    private static final int RATE_DEFAULT = 20;
+
+    void run(Path directory) throws IOException, InterruptedException {
+        List<String> members = client.quorum().status().getMembersList().stream()
+                .map(QuorumMember::getNode)
+                .toList();
+        if (members.size() < ScenarioLint.nodes(scenario)) {
+            judge.find(SUITE_VERDICT_SKIPPED, "it needs " + ScenarioLint.nodes(scenario) + " nodes");
+            return;
+        }
+        MutationOptions options = MutationOptions.newBuilder()
+                .setReason("scenario " + scenario.getId())
+                .setChangeTicket(ticket)
+                .build();
+        int rate = scenario.getRate() == 0 ? RATE_DEFAULT : scenario.getRate();
+        Path file = Files.createDirectories(directory).resolve(Report.HISTORY);
+        Instant began = Instant.now();
+        List<Fault> faults = new ArrayList<>();
+        try (HistoryWriter history = HistoryWriter.open(file);
+                RegisterLoad _ = new RegisterLoad(client, options, history, rate)) {
+            for (ScenarioStep step : scenario.getStepsList()) {
+                if (!perform(step.getExperiment(), options, faults)) {
+                    break;
+                }
+            }
+        }
+        History history = History.read(file);
+        TestInfo test = new TestInfo(
+                scenario.getId(),
+                ScenarioLint.workloads(scenario),
+                faults.stream().map(Fault::name).toList(),
+                members,
+                0,
+                Duration.between(began, Instant.now()).toSeconds(),
+                rate,
+                RegisterLoad.CLIENTS,
+                began.toString(),
+                "omnirelay chaos run FILE --only " + scenario.getId(),
+                List.of(),
+                new TreeMap<>());
+        Report.write(
+                directory, new RunResult(test, history, Checkers.judge(test.workloads(), history), faults, List.of()));
+        judge.read(directory);
+    }
+
+    private boolean perform(ExperimentPlan written, MutationOptions options, List<Fault> faults)
+            throws InterruptedException {
+        Experimenter experimenter = new Experimenter(client);
+        ExperimentPlan plan = experimenter.named(written);
+        Experiment started = client.call(
+                        ExperimentServiceGrpc.getStartExperimentMethod(), experimenter.confirmed(plan, options))
+                .getExperiment();
+        long fromNanos = System.nanoTime();
+        Thread rollback = new Thread(() -> experimenter.stop(started), "rollback");
+        Runtime.getRuntime().addShutdownHook(rollback);
+        Experiment ended;
+        try {
+            ended = experimenter.awaitEnd(started);
+        } finally {
+            Runtime.getRuntime().removeShutdownHook(rollback);
+        }
+        if (ended.getState() != ExperimentState.EXPERIMENT_STATE_COMPLETED) {
+            judge.find(
+                    ended.getState() == ExperimentState.EXPERIMENT_STATE_ABORTED
+                            ? SUITE_VERDICT_INVALID
+                            : SUITE_VERDICT_UNKNOWN,
+                    Experimenter.describe(plan) + ": " + ended.getOutcome());
+            return false;
+        }
+        faults.add(new Fault(
+                Names.of(plan.getFault()),
+                String.join(",", plan.getNodesList()),
+                fromNanos,
+                fromNanos + Durations.toNanos(plan.getDuration()),
+                new TreeMap<>(Map.of("effects", ended.getEffects()))));
+        if (scenario.getRollback().hasWithin()) {
+            judge.atMost(
+                    "the time to recover",
+                    Timestamps.between(ended.getEndsAt(), ended.getMeta().getUpdatedAt()),
+                    scenario.getRollback().getWithin());
+        }
+        return true;
+    }
+}

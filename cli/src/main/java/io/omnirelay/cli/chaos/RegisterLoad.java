@@ -1,0 +1,100 @@
+package io.omnirelay.cli.chaos;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonPrimitive;
+import com.google.protobuf.util.Structs;
+import com.google.protobuf.util.Values;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.MutationOptions;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Reads and writes one config document as applications do, through the SDK with its retries, and records that for jepsen's
+ * checkers. The document is its own, and is deleted at the end.
+ */
+final class RegisterLoad implements AutoCloseable {
+    static final int CLIENTS = 4;
+
+    private final String document = "meshkit-chaos-" + UUID.randomUUID();
+    private final MeshKitClient client;
+    private final MutationOptions options;
+    private final HistoryWriter history;
+    private final AtomicLong numbers = new AtomicLong();
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+
+    RegisterLoad(MeshKitClient client, MutationOptions options, HistoryWriter history, int rate) {
+        this.client = client;
+        this.options = options;
+        this.history = history;
+        for (int i = 0; i < CLIENTS; i++) {
+            threads.execute(() -> work(TimeUnit.SECONDS.toNanos(CLIENTS) / rate));
+        }
+    }
+
+    private void work(long pauseNanos) {
+        long process = numbers.incrementAndGet();
+        try {
+            for (boolean writes = true;
+                    !stopped.await(ThreadLocalRandom.current().nextLong(2 * pauseNanos), TimeUnit.NANOSECONDS);
+                    writes = !writes) {
+                if (operate(Long.toString(process), writes) == EventType.INFO) {
+                    process = numbers.incrementAndGet();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private EventType operate(String process, boolean writes) {
+        String f = writes ? "write" : "read";
+        JsonElement value = writes ? new JsonPrimitive("v" + numbers.incrementAndGet()) : JsonNull.INSTANCE;
+        EventType outcome = EventType.OK;
+        history.append(process, EventType.INVOKE, f, document, value);
+        try {
+            if (writes) {
+                client.config().patch(document, Structs.of("value", Values.of(value.getAsString())), options);
+            } else {
+                value = new JsonPrimitive(client.config()
+                        .get(document)
+                        .getDocument()
+                        .getFieldsOrDefault("value", Values.of(""))
+                        .getStringValue());
+            }
+        } catch (RegistryException e) {
+            if (writes) {
+                outcome = e.detail().getApplied() == ErrorDetail.Applied.APPLIED_NO ? EventType.FAIL : EventType.INFO;
+            } else if (e.code() != ErrorCode.NOT_FOUND) {
+                outcome = EventType.FAIL;
+            }
+        }
+        history.append(process, outcome, f, document, value);
+        return outcome;
+    }
+
+    @Override
+    public void close() {
+        stopped.countDown();
+        threads.close();
+        try {
+            client.config().delete(document, options);
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.omnirelay.cli.chaos;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Scenario;
+import io.meshkit.v1.ScenarioFile;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Which scenarios to run, and where. */
+final class RunFlags {
+    @Option(names = "--only", paramLabel = "ID|TAG", split = ",", description = "These scenarios. Default: all.")
+    List<String> only = new ArrayList<>();
+
+    @Option(
+            names = "--context",
+            paramLabel = "FILE|DIR",
+            description =
+                    "Run the experiments on this quorum. Default: on a scratch one, whatever the environment names.")
+    @Nullable
+    Path context;
+
+    @Option(names = "--yes", description = "Confirms that the quorum of --context may be hurt.")
+    boolean yes;
+
+    @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
+    String ticket = "";
+
+    @Option(
+            names = "--base-port",
+            paramLabel = "PORT",
+            description = "Of the scratch quorum. Default: ${DEFAULT-VALUE}.")
+    int basePort = 18440;
+
+    @Option(
+            names = "--seed",
+            paramLabel = "N",
+            description = "Of jepsen's operations and faults. Default: ${DEFAULT-VALUE}.")
+    long seed = 42;
+
+    List<Scenario> select(ScenarioFile file) {
+        if (context != null && !yes) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "not confirmed: experiments on " + context, "Confirm with --yes.");
+        }
+        for (String name : only) {
+            if (file.getScenariosList().stream().noneMatch(scenario -> isCalled(scenario, name))) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--only: no scenario has the id or tag " + name,
+                        "omnirelay chaos list names them.");
+            }
+        }
+        return file.getScenariosList().stream()
+                .filter(scenario -> only.isEmpty() || only.stream().anyMatch(name -> isCalled(scenario, name)))
+                .toList();
+    }
+
+    private static boolean isCalled(Scenario scenario, String name) {
+        return scenario.getId().equals(name) || scenario.getTagsList().contains(name);
+    }
+}

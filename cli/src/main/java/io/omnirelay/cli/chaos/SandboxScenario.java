@@ -1,0 +1,55 @@
+package io.omnirelay.cli.chaos;
+
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_SKIPPED;
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_UNKNOWN;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.jepsen.report.Report;
+import io.meshkit.jepsen.run.ChildRun;
+import io.meshkit.v1.Scenario;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A scenario of jepsen's faults, which is one run of jepsen: it makes, hurts, heals and removes a quorum of its own. */
+final class SandboxScenario {
+    private static final long QUIET_MS = 5_000;
+    private static final int RATE_DEFAULT = 100;
+
+    private SandboxScenario() {}
+
+    static void run(Scenario scenario, long seed, Path directory, Judge judge)
+            throws IOException, InterruptedException {
+        long seconds = Math.ceilDiv(
+                QUIET_MS
+                        + scenario.getStepsList().stream()
+                                .mapToLong(step -> Durations.toMillis(step.getDuration()) + QUIET_MS)
+                                .sum(),
+                1_000);
+        List<String> arguments = new ArrayList<>(List.of(
+                "run",
+                "--workload=" + String.join(",", ScenarioLint.workloads(scenario)),
+                "--nodes=" + ScenarioLint.nodes(scenario),
+                "--rate=" + (scenario.getRate() == 0 ? RATE_DEFAULT : scenario.getRate()),
+                "--time-limit=" + seconds,
+                "--quiet=" + QUIET_MS,
+                "--seed=" + seed,
+                "--out=" + directory));
+        scenario.getStepsList()
+                .forEach(step -> arguments.addAll(
+                        List.of("--nemesis=" + step.getFault(), "--steps=" + Durations.toMillis(step.getDuration()))));
+        Path log = directory.resolveSibling(scenario.getId() + ".txt");
+        ChildRun.run(arguments, log, seconds);
+        if (Files.exists(directory.resolve(Report.TEST))) {
+            judge.read(directory);
+        } else if (Files.exists(directory.resolve(Report.SKIPPED))) {
+            judge.find(
+                    SUITE_VERDICT_SKIPPED,
+                    Files.readString(directory.resolve(Report.SKIPPED)).strip());
+        } else {
+            judge.find(SUITE_VERDICT_UNKNOWN, "jepsen could not run it; see " + log.getFileName());
+        }
+    }
+}

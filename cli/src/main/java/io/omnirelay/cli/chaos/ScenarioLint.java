@@ -1,0 +1,126 @@
+package io.omnirelay.cli.chaos;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ExperimentPlans;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Checkers;
+import io.meshkit.jepsen.nemesis.Nemeses;
+import io.meshkit.jepsen.run.RunCommand;
+import io.meshkit.v1.Scenario;
+import io.meshkit.v1.ScenarioFile;
+import io.meshkit.v1.ScenarioObjectives;
+import io.meshkit.v1.ScenarioStep;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Finds everything in a file of scenarios that would keep one from running as it is written. */
+final class ScenarioLint {
+    private final List<String> problems = new ArrayList<>();
+    private final Set<String> earlier = new HashSet<>();
+    private String id = "";
+
+    private ScenarioLint() {}
+
+    static List<String> of(ScenarioFile file) {
+        ScenarioLint lint = new ScenarioLint();
+        file.getScenariosList().forEach(lint::check);
+        return file.getScenariosCount() == 0 ? List.of("there are no scenarios") : lint.problems;
+    }
+
+    static boolean isOfExperiments(Scenario scenario) {
+        return scenario.getStepsList().stream().anyMatch(ScenarioStep::hasExperiment);
+    }
+
+    static List<String> workloads(Scenario scenario) {
+        return scenario.getWorkloadsCount() == 0 ? List.of("register") : scenario.getWorkloadsList();
+    }
+
+    static int nodes(Scenario scenario) {
+        return Math.max(3, scenario.getPrerequisites().getNodes());
+    }
+
+    private void check(Scenario scenario) {
+        id = scenario.getId();
+        require(id.matches("[a-z0-9][a-z0-9-]{0,62}"), "its id must be 1 to 63 of a-z 0-9 -");
+        scenario.getPrerequisites()
+                .getScenariosList()
+                .forEach(other ->
+                        require(earlier.contains(other), "its prerequisite " + other + " is no earlier scenario"));
+        require(earlier.add(id), "two scenarios have this id");
+        require(
+                List.of(0, 3, 5, 7).contains(scenario.getPrerequisites().getNodes()),
+                "prerequisites.nodes must be 3, 5 or 7");
+        require(scenario.getRate() >= 0 && scenario.getRate() <= 10_000, "its rate must be 1 to 10000");
+        require(scenario.getStepsCount() > 0, "it has no steps");
+        if (isOfExperiments(scenario)) {
+            require(workloads(scenario).equals(List.of("register")), "experiments have only the workload register");
+            require(
+                    !scenario.getRollback().hasWithin()
+                            || isUpTo(scenario.getRollback().getWithin(), 60),
+                    "rollback.within must be up to 60s");
+            scenario.getStepsList().forEach(step -> experiment(step, nodes(scenario)));
+        } else {
+            require(!scenario.hasRollback(), "rollback is for experiments; jepsen heals its faults, and allows 60s");
+            scenario.getStepsList().forEach(step -> fault(step, workloads(scenario)));
+        }
+        objectives(scenario.getObjectives(), workloads(scenario));
+    }
+
+    private void experiment(ScenarioStep step, int nodes) {
+        if (require(
+                step.hasExperiment() && step.getFault().isEmpty() && !step.hasDuration(),
+                "its steps must be all experiments, or all faults of jepsen")) {
+            ExperimentPlans.check(step.getExperiment(), (field, problem) -> require(false, problem));
+            require(
+                    2 * step.getExperiment().getNodesCount() < nodes,
+                    "an experiment may hurt only a minority; raise prerequisites.nodes");
+        }
+    }
+
+    private void fault(ScenarioStep step, List<String> workloads) {
+        require(isUpTo(step.getDuration(), 3_600), step.getFault() + " needs a duration of up to 1h");
+        require(
+                !step.getFault().contains(Nemeses.UPGRADE),
+                "an upgrade needs a former version: omnirelay jepsen run --former");
+        try {
+            require(
+                    !Nemeses.of(step.getFault()).needsOwners() || workloads.contains(Nemeses.OWN),
+                    step.getFault() + " needs the workload own");
+        } catch (IllegalArgumentException e) {
+            require(false, String.valueOf(e.getMessage()));
+        }
+    }
+
+    private void objectives(ScenarioObjectives objectives, List<String> workloads) {
+        require(
+                objectives.getOkPercentMin() >= 0 && objectives.getOkPercentMin() <= 100,
+                "objectives.okPercentMin must be 0 to 100");
+        if (require(
+                RunCommand.runnable().containsAll(workloads)
+                        && Set.copyOf(workloads).size() == workloads.size(),
+                "its workloads must be different ones of " + RunCommand.runnable())) {
+            List<String> judging = workloads.stream()
+                    .flatMap(workload -> Checkers.of(workload).stream())
+                    .map(Checker::name)
+                    .toList();
+            objectives
+                    .getCheckersList()
+                    .forEach(checker -> require(
+                            judging.contains(checker),
+                            "its workloads have no checker " + checker + ", only " + judging));
+        }
+    }
+
+    private static boolean isUpTo(com.google.protobuf.Duration time, long seconds) {
+        return Durations.toMillis(time) > 0 && Durations.toMillis(time) <= seconds * 1_000;
+    }
+
+    private boolean require(boolean holds, String problem) {
+        if (!holds) {
+            problems.add(id + ": " + problem);
+        }
+        return holds;
+    }
+}

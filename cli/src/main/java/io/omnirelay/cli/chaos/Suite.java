@@ -1,0 +1,81 @@
+package io.omnirelay.cli.chaos;
+
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_SKIPPED;
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_UNKNOWN;
+import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_VALID;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.Scenario;
+import io.meshkit.v1.SuiteResult;
+import io.omnirelay.cli.mesh.Session;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Runs scenarios one after the other. Experiments share a scratch quorum for as long as they are valid. Thread: one. */
+final class Suite implements AutoCloseable {
+    private final RunFlags flags;
+    private final Path out;
+    private final List<String> notValid = new ArrayList<>();
+    private @Nullable ScratchQuorum scratch;
+    private int scratchNodes;
+
+    Suite(RunFlags flags, Path out) {
+        this.flags = flags;
+        this.out = out;
+    }
+
+    SuiteResult run(Scenario scenario) throws InterruptedException {
+        Judge judge = new Judge(scenario);
+        Optional<String> unmet = scenario.getPrerequisites().getScenariosList().stream()
+                .filter(notValid::contains)
+                .findFirst();
+        try {
+            if (unmet.isPresent()) {
+                judge.find(SUITE_VERDICT_SKIPPED, unmet.get() + " was not valid");
+            } else if (!ScenarioLint.isOfExperiments(scenario)) {
+                close();
+                SandboxScenario.run(scenario, flags.seed, out.resolve(scenario.getId()), judge);
+            } else if (flags.context != null && !notValid.isEmpty()) {
+                judge.find(SUITE_VERDICT_SKIPPED, "a quorum in use is hurt no further after " + notValid.getFirst());
+            } else {
+                try (MeshKitClient client = MeshKitClient.open(Session.load(context(scenario)))) {
+                    new LiveScenario(scenario, client, flags.ticket, judge).run(out.resolve(scenario.getId()));
+                }
+            }
+        } catch (IOException | RegistryException e) {
+            judge.find(SUITE_VERDICT_UNKNOWN, String.valueOf(e.getMessage()));
+        }
+        SuiteResult result = judge.result(out);
+        if (result.getVerdict() != SUITE_VERDICT_VALID) {
+            notValid.add(scenario.getId());
+            close();
+        }
+        return result;
+    }
+
+    private Path context(Scenario scenario) throws IOException {
+        if (flags.context != null) {
+            return flags.context;
+        }
+        if (scratch == null || scratchNodes != ScenarioLint.nodes(scenario)) {
+            close();
+            scratchNodes = ScenarioLint.nodes(scenario);
+            scratch = new ScratchQuorum(out.resolve(scenario.getId()).resolve("logs"));
+            scratch.start(scratchNodes, flags.basePort);
+        }
+        return scratch.context();
+    }
+
+    @Override
+    public void close() {
+        if (scratch != null) {
+            scratch.close();
+            scratch = null;
+        }
+    }
+}

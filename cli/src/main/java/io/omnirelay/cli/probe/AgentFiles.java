@@ -1,0 +1,141 @@
+package io.omnirelay.cli.probe;
+
+import io.meshkit.v1.ProbeReport;
+import io.meshkit.v1.ProbeResult;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.report.MessageLines;
+import io.omnirelay.cli.report.Page;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.DayOfWeek;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** An agent's directory: a file of results for each day in UTC, and the reports made of them. */
+record AgentFiles(Path directory) {
+    private static final int DAYS_KEPT = 15;
+    private static final int WEEK = 7;
+
+    static LocalDate day(Instant time) {
+        return LocalDate.ofInstant(time, ZoneOffset.UTC);
+    }
+
+    Path results() {
+        return directory.resolve("results");
+    }
+
+    private MessageLines results(LocalDate day) {
+        return new MessageLines(results().resolve(day + ".jsonl"));
+    }
+
+    void append(List<ProbeResult> results) throws IOException {
+        for (var ofDay : results.stream()
+                .collect(Collectors.groupingBy(
+                        result -> day(Instant.ofEpochSecond(result.getTime().getSeconds()))))
+                .entrySet()) {
+            results(ofDay.getKey()).append(ofDay.getValue());
+        }
+    }
+
+    /** Writes the reports that past days and weeks still lack, and then removes old results. */
+    void tidy(Instant now) throws IOException {
+        List<LocalDate> days;
+        try (Stream<Path> files = Files.list(results())) {
+            days = files.map(file -> file.getFileName().toString())
+                    .filter(name -> name.matches("\\d{4}-\\d\\d-\\d\\d\\.jsonl"))
+                    .map(name -> LocalDate.parse(name.replace(".jsonl", "")))
+                    .sorted()
+                    .toList();
+        }
+        for (LocalDate day : days) {
+            for (Period period : List.of(Period.of(day, false), Period.of(day, true))) {
+                if (period.isOver(now) && Files.notExists(reports().resolve(period.name() + ".html"))) {
+                    report(period, now);
+                }
+            }
+            if (day.plusDays(DAYS_KEPT).isBefore(day(now))) {
+                Files.delete(results(day).file());
+            }
+        }
+    }
+
+    record Period(LocalDate first, int days) {
+        /** @param week from Monday to Sunday */
+        static Period of(LocalDate day, boolean week) {
+            return week ? new Period(day.with(DayOfWeek.MONDAY), WEEK) : new Period(day, 1);
+        }
+
+        String name() {
+            return (days == 1 ? "day-" : "week-") + first;
+        }
+
+        Instant from() {
+            return first.atStartOfDay(ZoneOffset.UTC).toInstant();
+        }
+
+        Instant to() {
+            return from().plus(Duration.ofDays(days));
+        }
+
+        /** With time for its last runs to end. */
+        boolean isOver(Instant now) {
+            return to().plusSeconds(300).isBefore(now);
+        }
+    }
+
+    private Path reports() {
+        return directory.resolve("reports");
+    }
+
+    /** A final report stays as it is: its results may be gone. @return its page */
+    Path report(Period period, Instant now) throws IOException {
+        Path written = reports().resolve(period.name() + ".html");
+        if (Files.exists(written)) {
+            return written;
+        }
+        ReportTally tally = new ReportTally(period.from(), now.isBefore(period.to()) ? now : period.to());
+        long unreadable = 0;
+        for (int i = 0; i < period.days(); i++) {
+            unreadable += results(period.first().plusDays(i))
+                    .read(ProbeResult::newBuilder, result -> tally.add(result.build()));
+        }
+        ProbeReport report = tally.finish(unreadable);
+        return page(report).write(reports(), period.name() + (period.isOver(now) ? "" : "-so-far"), report);
+    }
+
+    private static Page page(ProbeReport report) {
+        return new Page("Synthetic checks")
+                .text(Names.of(report.getFrom()) + " to " + Names.of(report.getTo())
+                        + (report.getUnreadableLines() == 0
+                                ? ""
+                                : "; unreadable results: " + report.getUnreadableLines()))
+                .table(
+                        "What was wrong",
+                        List.of("from", "to", "probe", "what"),
+                        report.getIncidentsList().stream()
+                                .map(each -> List.of(
+                                        each.getFrom(),
+                                        each.hasTo() ? each.getTo() : new Page.Marked("not ended", false),
+                                        each.getProbe(),
+                                        each.getMessage())))
+                .table(
+                        "Probes",
+                        List.of("probe", "availability", "runs", "failed", "p50 ms", "p95 ms", "p99 ms"),
+                        report.getProbesList().stream()
+                                .map(each -> List.of(
+                                        each.getProbe(),
+                                        new Page.Marked(
+                                                each.getAvailabilityPercent() + " %", each.getFailedRuns() == 0),
+                                        each.getRuns(),
+                                        each.getFailedRuns(),
+                                        each.getP50Ms(),
+                                        each.getP95Ms(),
+                                        each.getP99Ms())));
+    }
+}

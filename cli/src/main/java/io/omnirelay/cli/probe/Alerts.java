@@ -1,0 +1,75 @@
+package io.omnirelay.cli.probe;
+
+import io.meshkit.v1.ProbeResult;
+import io.meshkit.v1.ProbeResults;
+import io.omnirelay.cli.mesh.ProbeTexts;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.report.Receiver;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Tells receivers when probes begin or cease to fail. One that cannot be reached gets it later. Thread: any adds, one sends. */
+final class Alerts {
+    private static final int UNSENT_MAX = 1_000;
+
+    private final Map<Receiver, Deque<ProbeResult>> unsent = new HashMap<>();
+    private final Consumer<String> log;
+
+    Alerts(Consumer<String> log) {
+        this.log = log;
+    }
+
+    static String line(ProbeResult result) {
+        return Visible.line(result.getProbe() + " is " + ProbeTexts.state(result) + ": " + result.getMessage());
+    }
+
+    synchronized void receivers(List<Receiver> receivers) {
+        unsent.keySet().retainAll(receivers);
+        receivers.forEach(receiver -> unsent.putIfAbsent(receiver, new ArrayDeque<>()));
+    }
+
+    synchronized void add(ProbeResult changed) {
+        for (Deque<ProbeResult> queue : unsent.values()) {
+            queue.add(changed);
+            if (queue.size() > UNSENT_MAX) {
+                queue.remove();
+            }
+        }
+    }
+
+    /** Sends each receiver one notice of all that it has not had. */
+    void send() throws InterruptedException {
+        for (Map.Entry<Receiver, List<ProbeResult>> due : due().entrySet()) {
+            List<ProbeResult> results = due.getValue();
+            long failing = results.stream().filter(result -> !result.getOk()).count();
+            String subject = "Probes of " + results.getFirst().getSource() + ": " + failing + " failing, "
+                    + (results.size() - failing) + " healthy again";
+            try {
+                due.getKey()
+                        .send(new Receiver.Notice(
+                                subject,
+                                results.stream().map(Alerts::line).toList(),
+                                ProbeResults.newBuilder().addAllResults(results).build()));
+                sent(due.getKey(), results);
+            } catch (IOException e) {
+                log.accept(due.getKey() + " is not told yet: " + e);
+            }
+        }
+    }
+
+    private synchronized Map<Receiver, List<ProbeResult>> due() {
+        return unsent.entrySet().stream()
+                .filter(each -> !each.getValue().isEmpty())
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> List.copyOf(each.getValue())));
+    }
+
+    private synchronized void sent(Receiver receiver, List<ProbeResult> results) {
+        unsent.getOrDefault(receiver, new ArrayDeque<>()).removeAll(results);
+    }
+}

@@ -1,0 +1,73 @@
+package io.omnirelay.cli.probe;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.Watch;
+import io.meshkit.client.WatchListener;
+import io.meshkit.client.WatchSettings;
+import io.meshkit.v1.WatchOptions;
+import io.meshkit.v1.WatchResponse;
+import io.meshkit.v1.WatchStart;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** A watch of one node from now on, for which a lost connection is a failure. Its waits end by interruption. */
+final class NodeWatch implements AutoCloseable {
+    private final BlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
+    private final Watch watch;
+
+    record Arrival(WatchResponse message, long nanos) {}
+
+    NodeWatch(MeshKitClient client, String node, Message request) {
+        Message fromNow = request.toBuilder()
+                .setField(
+                        request.getDescriptorForType().findFieldByName("watch"),
+                        WatchOptions.newBuilder()
+                                .setStart(WatchStart.WATCH_START_NOW)
+                                .build())
+                .build();
+        watch = client.watch(fromNow, WatchSettings.DEFAULT.withNode(node), new WatchListener() {
+            @Override
+            public void onMessage(WatchResponse message) {
+                arrived.add(new Arrival(message, System.nanoTime()));
+            }
+
+            @Override
+            public void onDisconnected(RegistryException cause) {
+                arrived.add(cause);
+            }
+
+            @Override
+            public void onClosed(@Nullable RegistryException failure) {
+                if (failure != null) {
+                    arrived.add(failure);
+                }
+            }
+        });
+    }
+
+    /** @return the revision after which it tells of changes */
+    long awaitOpened() throws InterruptedException {
+        return await(WatchResponse::hasOpened).message().getRevision();
+    }
+
+    Arrival await(Predicate<WatchResponse> wanted) throws InterruptedException {
+        while (true) {
+            Object next = arrived.take();
+            if (next instanceof RegistryException failure) {
+                throw failure;
+            }
+            if (next instanceof Arrival arrival && wanted.test(arrival.message())) {
+                return arrival;
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        watch.close();
+    }
+}

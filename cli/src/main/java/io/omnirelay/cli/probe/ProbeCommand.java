@@ -1,0 +1,108 @@
+package io.omnirelay.cli.probe;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.probes.ProbeScheduler;
+import io.meshkit.v1.ProbeResult;
+import io.omnirelay.cli.mesh.GlobalOptions;
+import io.omnirelay.cli.mesh.Interrupt;
+import io.omnirelay.cli.mesh.ProbeTexts;
+import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.output.Streams;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code omnirelay probe}. */
+@Command(
+        name = "probe",
+        description = "Checks a quorum from outside, with mesh.read alone, and reports on it.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+public final class ProbeCommand {
+    private static final String DATA = "Of results and reports. Default: ${DEFAULT-VALUE}.";
+
+    @Mixin
+    GlobalOptions global = new GlobalOptions();
+
+    private final Streams streams;
+
+    public ProbeCommand(Streams streams) {
+        this.streams = streams;
+    }
+
+    @Command(description = "Runs the probes of a file until Ctrl-C, and follows changes of the file.")
+    @Without({"--consistency", "--node", "--timeout"})
+    int run(
+            @Option(names = "--config", paramLabel = "FILE", required = true, description = "probes.yaml.") Path config,
+            @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
+            @Option(
+                            names = "--name",
+                            paramLabel = "NAME",
+                            defaultValue = "agent",
+                            description = "Of this agent, in its results. Default: ${DEFAULT-VALUE}.")
+                    String name,
+            @Option(
+                            names = "--listen",
+                            paramLabel = "HOST:PORT",
+                            description = "Serve /metrics and /omnirelay/control/probes, to anybody.")
+                    @Nullable
+                    String listen,
+            @Option(names = "--once", description = "Run each once, and show the results; exit code 6 if any fails.")
+                    boolean once)
+            throws IOException {
+        try (Session session = Session.ofOneRegion(global, streams);
+                ProbeScheduler scheduler = ProbeScheduler.start(name)) {
+            Agent agent = new Agent(config, new SyntheticChecks(session), scheduler, streams);
+            if (once) {
+                List<ProbeResult> results = agent.runOnce();
+                ProbeTexts.print(results, global, streams);
+                return ProbeTexts.exitCode(results);
+            }
+            if (listen != null) {
+                AgentPort.serve(listen, scheduler);
+            }
+            try (Interrupt _ = new Interrupt(agent::stop, streams, 0)) {
+                agent.runUntilStopped(new AgentFiles(data));
+            }
+            return 0;
+        }
+    }
+
+    @Command(description = "Writes the report of a day or a week so far, as HTML and JSON, and names its page.")
+    @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
+    int report(
+            @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
+            @Option(names = "--day", paramLabel = "YYYY-MM-DD", description = "In UTC. Default: today.") @Nullable
+                    String day,
+            @Option(names = "--week", description = "Of that day's week, from Monday on.") boolean week)
+            throws IOException {
+        AgentFiles files = new AgentFiles(data);
+        if (!Files.isDirectory(files.results())) {
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND, data + " has no results", "Name the --data of omnirelay probe run.");
+        }
+        Instant now = Instant.now();
+        streams.out()
+                .println(files.report(AgentFiles.Period.of(day == null ? AgentFiles.day(now) : parse(day), week), now));
+        return 0;
+    }
+
+    private static LocalDate parse(String day) {
+        try {
+            return LocalDate.parse(day);
+        } catch (DateTimeParseException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "--day: " + day + " is no day", "For example 2026-12-24.");
+        }
+    }
+}

@@ -1,0 +1,149 @@
+package io.omnirelay.cli.probe;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.Canary;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.Reply;
+import io.meshkit.client.TransportMode;
+import io.meshkit.probes.CertificateDays;
+import io.meshkit.probes.Probe;
+import io.meshkit.probes.ProbeKinds;
+import io.meshkit.probes.ProbeParams;
+import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.GetConfigRequest;
+import io.meshkit.v1.GetQuorumStatusRequest;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.ProbeSpec;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.ReadLevel;
+import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.WatchConfigRequest;
+import io.omnirelay.cli.mesh.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The kinds of probes that look at a quorum from outside. */
+record SyntheticChecks(Session session) {
+    private static final Set<String> OF_ONE_NODE = Set.of("reads", "streams", "transport", "certificates");
+
+    /** A probe of one node that names none becomes one for each: NAME.NODE. */
+    List<ProbeKinds.Planned> plan(ProbeKinds others, List<ProbeSpec> specs) {
+        MeshKitClient client = session.client();
+        return others.with("reads", params -> ReadVerbs.reads(client, once(node(params), params.timeout()), params))
+                .with("streams", params -> ReadVerbs.streams(client, node(params), params))
+                .with("transport", this::transport)
+                .with("certificates", this::certificates)
+                .with("canary", this::canary)
+                .with("propagation", params -> this::propagation)
+                .plan(specs.stream().flatMap(this::completed).toList());
+    }
+
+    private Stream<ProbeSpec> completed(ProbeSpec spec) {
+        if (OF_ONE_NODE.contains(spec.getKind()) && !spec.containsParams("node")) {
+            return nodes().stream()
+                    .map(node -> spec.toBuilder()
+                            .setName(ProbeKinds.nameOf(spec) + "." + node)
+                            .putParams("node", node)
+                            .putTags("node", node)
+                            .build());
+        }
+        ProbeSpec.Builder completed = spec.toBuilder();
+        if (spec.getKind().equals("propagation") && !spec.hasLatencyMax()) {
+            completed.setLatencyMax(Durations.fromSeconds(1));
+        }
+        if (spec.getKind().equals("canary") && !spec.hasFailures()) {
+            // One stale read is a broken promise.
+            completed.setFailures(1);
+        }
+        return Stream.of(completed.build());
+    }
+
+    private List<String> nodes() {
+        return session.client().endpoints().stream().map(Endpoint::node).toList();
+    }
+
+    private String node(ProbeParams params) {
+        String node = params.required("node");
+        if (!nodes().contains(node)) {
+            throw new IllegalArgumentException("params.node must be one of " + nodes());
+        }
+        return node;
+    }
+
+    private static CallSettings once(String node, Duration deadline) {
+        return new CallSettings(deadline, node, false);
+    }
+
+    private static Reply<GetQuorumStatusResponse> status(MeshKitClient client, CallSettings settings) {
+        return client.exchange(
+                QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance(), settings);
+    }
+
+    /** On a new connection: one that stays open would outlive a certificate. */
+    private Probe transport(ProbeParams params) {
+        TransportMode mode = TransportMode.parse(params.required("transport"));
+        CallSettings settings = once(node(params), params.timeout());
+        return () -> {
+            try (MeshKitClient client = session.over(mode)) {
+                return Probe.Outcome.of(
+                        true, "negotiated " + status(client, settings).negotiated());
+            }
+        };
+    }
+
+    private Probe certificates(ProbeParams params) {
+        CallSettings settings = once(node(params), params.timeout());
+        return CertificateDays.of(
+                params, () -> status(session.client(), settings).response().getCertificatesList());
+    }
+
+    private Probe canary(ProbeParams params) {
+        Duration each = params.timeout().dividedBy(nodes().size() + 1L);
+        return new CanaryReads(
+                nodes(),
+                (node, level) -> readCanary(level, once(node, each)),
+                Duration.ofSeconds(params.number("ageSecondsMax", 120)));
+    }
+
+    private RecordMeta readCanary(ReadLevel level, CallSettings settings) {
+        GetConfigRequest request = GetConfigRequest.newBuilder()
+                .setName(Canary.NAME)
+                .setRead(ReadOptions.newBuilder().setLevel(level))
+                .build();
+        return session.client()
+                .call(ConfigServiceGrpc.getGetConfigMethod(), request, settings)
+                .getConfig()
+                .getMeta();
+    }
+
+    /** Its latency is from the first node that tells of the canary's next change to the last. */
+    private Probe.Outcome propagation() throws InterruptedException {
+        List<NodeWatch> watches = new ArrayList<>();
+        try {
+            nodes().forEach(node -> watches.add(new NodeWatch(
+                    session.client(),
+                    node,
+                    WatchConfigRequest.newBuilder().setName(Canary.NAME).build())));
+            LongSummaryStatistics opened = new LongSummaryStatistics();
+            for (NodeWatch watch : watches) {
+                opened.accept(watch.awaitOpened());
+            }
+            LongSummaryStatistics told = new LongSummaryStatistics();
+            for (NodeWatch watch : watches) {
+                told.accept(watch.await(message -> message.hasChange() && message.getRevision() > opened.getMax())
+                        .nanos());
+            }
+            return new Probe.Outcome(
+                    true, watches.size() + " nodes told of a change", Duration.ofNanos(told.getMax() - told.getMin()));
+        } finally {
+            watches.forEach(NodeWatch::close);
+        }
+    }
+}

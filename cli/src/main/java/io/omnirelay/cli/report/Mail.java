@@ -1,0 +1,92 @@
+package io.omnirelay.cli.report;
+
+import io.meshkit.v1.MailTarget;
+import io.omnirelay.cli.output.Visible;
+import jakarta.mail.Message.RecipientType;
+import jakarta.mail.MessagingException;
+import jakarta.mail.Session;
+import jakarta.mail.Transport;
+import jakarta.mail.internet.AddressException;
+import jakarta.mail.internet.InternetAddress;
+import jakarta.mail.internet.MimeMessage;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Properties;
+
+/** Sends plain text by SMTP. @param file the password's file is relative to it */
+record Mail(MailTarget target, Path file) implements Receiver {
+    Mail {
+        if (!target.getServer().matches("\\S+:[0-9]{1,5}") || target.getToCount() == 0) {
+            throw new IllegalArgumentException("mail needs server as host:port, from and to");
+        }
+        if (target.getUser().isEmpty() != target.getPasswordFile().isEmpty()
+                || (target.getPlaintext() && !target.getUser().isEmpty())) {
+            throw new IllegalArgumentException("mail: user and passwordFile go together, and not with plaintext");
+        }
+        address(target.getFrom());
+        target.getToList().forEach(Mail::address);
+    }
+
+    private static InternetAddress address(String text) {
+        try {
+            return new InternetAddress(Visible.line(text), true);
+        } catch (AddressException e) {
+            throw new IllegalArgumentException("mail: '" + text + "' is no address", e);
+        }
+    }
+
+    @Override
+    public void send(Notice notice) throws IOException {
+        try {
+            MimeMessage mail = new MimeMessage(Session.getInstance(settings()));
+            mail.setFrom(address(target.getFrom()));
+            mail.setRecipients(
+                    RecipientType.TO,
+                    target.getToList().stream().map(Mail::address).toArray(InternetAddress[]::new));
+            mail.setSubject(Visible.line(notice.subject()), "UTF-8");
+            mail.setText(String.join("\n", notice.lines()) + "\n", "UTF-8");
+            if (target.getUser().isEmpty()) {
+                Transport.send(mail);
+            } else {
+                Transport.send(
+                        mail,
+                        target.getUser(),
+                        Files.readString(file.resolveSibling(target.getPasswordFile()))
+                                .strip());
+            }
+        } catch (MessagingException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private Properties settings() {
+        int colon = target.getServer().lastIndexOf(':');
+        String tls = Boolean.toString(!target.getPlaintext());
+        String timeout = Long.toString(TIMEOUT.toMillis());
+        Properties settings = new Properties();
+        Map.of(
+                        "host",
+                        target.getServer().substring(0, colon),
+                        "port",
+                        target.getServer().substring(colon + 1),
+                        "starttls.enable",
+                        tls,
+                        "starttls.required",
+                        tls,
+                        "ssl.checkserveridentity",
+                        "true",
+                        "connectiontimeout",
+                        timeout,
+                        "timeout",
+                        timeout)
+                .forEach((key, value) -> settings.setProperty("mail.smtp." + key, value));
+        return settings;
+    }
+
+    @Override
+    public String toString() {
+        return "the mail server " + target.getServer();
+    }
+}

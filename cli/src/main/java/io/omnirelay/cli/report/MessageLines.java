@@ -1,0 +1,65 @@
+package io.omnirelay.cli.report;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.transport.json.ProtoJson;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** A file with one message in JSON on each line. A line that a crash has torn costs only itself. */
+public record MessageLines(Path file) {
+    public void append(List<? extends Message> messages) throws IOException {
+        Files.createDirectories(file.toAbsolutePath().resolveSibling(""));
+        String lines =
+                messages.stream().map(message -> Json.line(message) + "\n").collect(Collectors.joining());
+        Files.write(
+                file,
+                ((isTorn() ? "\n" : "") + lines).getBytes(StandardCharsets.UTF_8),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
+    private boolean isTorn() throws IOException {
+        if (Files.notExists(file) || Files.size(file) == 0) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            in.skipNBytes(Files.size(file) - 1);
+            return in.read() != '\n';
+        }
+    }
+
+    /** A missing file has no lines. @return how many could not be read */
+    public <B extends Message.Builder> long read(Supplier<B> empty, Consumer<B> each) throws IOException {
+        if (Files.notExists(file)) {
+            return 0;
+        }
+        long unreadable = 0;
+        try (BufferedReader lines =
+                new BufferedReader(new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                B message = empty.get();
+                try {
+                    ProtoJson.parse(line.getBytes(StandardCharsets.UTF_8), message);
+                    if (!line.isBlank()) {
+                        each.accept(message);
+                    }
+                } catch (RegistryException e) {
+                    unreadable++;
+                }
+            }
+        }
+        return unreadable;
+    }
+}

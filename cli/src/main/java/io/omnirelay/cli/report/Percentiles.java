@@ -1,0 +1,16 @@
+package io.omnirelay.cli.report;
+
+import java.util.stream.LongStream;
+
+/** Exact percentiles, by the nearest rank; 0 of no values. */
+public final class Percentiles {
+    private final long[] sorted;
+
+    public Percentiles(LongStream values) {
+        this.sorted = values.sorted().toArray();
+    }
+
+    public long at(int percent) {
+        return sorted.length == 0 ? 0 : sorted[(int) Math.ceilDiv((long) sorted.length * percent, 100) - 1];
+    }
+}

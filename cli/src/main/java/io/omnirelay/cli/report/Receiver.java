@@ -1,0 +1,39 @@
+package io.omnirelay.cli.report;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.NotifyTargets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Somebody to notify. Its {@code toString} names it without a secret. */
+public interface Receiver {
+    Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** @param details the same for programs */
+    record Notice(String subject, List<String> lines, Message details) {}
+
+    void send(Notice notice) throws IOException, InterruptedException;
+
+    /**
+     * @param file that names them; paths are relative to it
+     * @throws RegistryException INVALID_REQUEST if one is malformed
+     */
+    static List<Receiver> of(NotifyTargets targets, Path file) {
+        try {
+            List<Receiver> all = new ArrayList<>(
+                    targets.getWebhooksList().stream().map(Webhook::new).toList());
+            if (targets.hasMail()) {
+                all.add(new Mail(targets.getMail(), file));
+            }
+            return all;
+        } catch (IllegalArgumentException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, file + ": notify." + e.getMessage(), "docs/probes.md has an example.");
+        }
+    }
+}

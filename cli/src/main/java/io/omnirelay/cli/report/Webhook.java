@@ -1,0 +1,47 @@
+package io.omnirelay.cli.report;
+
+import io.omnirelay.cli.output.Json;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+
+/** Posts JSON with {@code text}, which chat services show, and {@code details}. The URL's path is often a secret. */
+record Webhook(String url) implements Receiver {
+    Webhook {
+        try {
+            var unused = HttpRequest.newBuilder(URI.create(url));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("webhooks: one is no http or https URL");
+        }
+    }
+
+    @Override
+    public void send(Notice notice) throws IOException, InterruptedException {
+        String body = "{\"text\": " + Json.quote(notice.subject() + "\n" + String.join("\n", notice.lines()))
+                + ", \"details\": " + Json.line(notice.details()) + "}";
+        HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(TIMEOUT)
+                .header("content-type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        HttpClient client = HttpClient.newHttpClient();
+        try {
+            // As a stream, so that a body that never ends holds up nothing.
+            int status = client.send(request, HttpResponse.BodyHandlers.ofInputStream())
+                    .statusCode();
+            if (status / 100 != 2) {
+                throw new IOException("status " + status);
+            }
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return "the webhook at " + URI.create(url).getHost();
+    }
+}

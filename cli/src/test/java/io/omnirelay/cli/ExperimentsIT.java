@@ -1,0 +1,244 @@
+package io.omnirelay.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.omnirelay.cli.report.Inbox;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Agent and experiments on a quorum of real processes. The shipped scenarios, with every fault, run nightly. */
+@Timeout(300)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ExperimentsIT {
+    private static final int BASE_PORT = 23_240;
+
+    @TempDir
+    static Path directory;
+
+    private static final List<Process> CHILDREN = new ArrayList<>();
+    private static Cli cli;
+    private static MeshKitClient client;
+
+    @BeforeAll
+    static void start() {
+        cli = new Cli(directory);
+        ok("quorum up --chaos --base-port " + BASE_PORT);
+        ok("mesh access grant agent --as reader --context-out", path("reader"));
+        client = MeshKitClient.open(ClientContext.load(directory.resolve("quorum/client.yaml")));
+    }
+
+    @AfterEach
+    void endChildren() {
+        CHILDREN.forEach(child -> child.destroyForcibly().onExit().join());
+    }
+
+    @AfterAll
+    static void stop() {
+        ok("quorum down");
+        client.close();
+    }
+
+    private static String path(String name) {
+        return directory.resolve(name).toString();
+    }
+
+    private static String[] words(String line, String... more) {
+        return Stream.concat(Stream.of(line.split(" ")), Stream.of(more)).toArray(String[]::new);
+    }
+
+    private static String ok(String line, String... more) {
+        Cli.Result result = cli.run(words(line, more));
+        assertThat(result.exitCode()).as("%s: %s", line, result).isZero();
+        return result.out();
+    }
+
+    /** All that it prints, with single blanks. */
+    private static String said(String line, String... more) {
+        Cli.Result result = cli.run(words(line, more));
+        return (result.out() + result.err()).replaceAll("\\s+", " ");
+    }
+
+    private static void await(String part, String line, String... more) throws InterruptedException {
+        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
+        for (String said = said(line, more); !said.contains(part); said = said(line, more)) {
+            assertThat(System.nanoTime() - end)
+                    .as("%s says %s, and not %s", line, said, part)
+                    .isNegative();
+            Thread.sleep(200);
+        }
+    }
+
+    /** Waits until the quorum bears it: the machine may be busy. */
+    private static String experiment(String plan) throws InterruptedException {
+        String line = "mesh experiments start " + plan + " --reason test --yes";
+        await("dry run, would change", line + " --dry-run");
+        return line;
+    }
+
+    private static void spawn(String line, String... more) throws IOException {
+        ProcessBuilder child = new ProcessBuilder(System.getProperty("omnirelay.home") + "/bin/omnirelay")
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(new File(path("children.log"))));
+        child.command().addAll(List.of(words(line, more)));
+        child.environment().put("OMNIRELAY_STATE_DIR", directory.toString());
+        CHILDREN.add(child.start());
+    }
+
+    private static void awaitFault(String node, boolean active) throws InterruptedException {
+        while (true) {
+            try {
+                if (client.quorum()
+                                .status(node, Duration.ofSeconds(5))
+                                .getChaos()
+                                .getActive()
+                        == active) {
+                    return;
+                }
+            } catch (RegistryException e) {
+                assertThat(e.code().retryable()).isTrue();
+            }
+            Thread.sleep(50);
+        }
+    }
+
+    private static void kill(String node) throws IOException {
+        ProcessHandle process = ProcessHandle.of(
+                        Long.parseLong(Files.readString(directory.resolve("quorum/" + node + "/pid"))
+                                .strip()))
+                .orElseThrow();
+        process.destroyForcibly();
+        process.onExit().join();
+    }
+
+    @Test
+    @Order(1)
+    void shippedProbes_passWithTheRightsOfAReader() throws Exception {
+        await("written", "mesh probes run canary");
+        Path patient = Files.writeString(
+                directory.resolve("all.yaml"),
+                Files.readString(Path.of("../deploy/chaos/probes.yaml"))
+                        .replace(", timeout: 30s", "")
+                        .replace("latencyMax: 1s", "latencyMax: 1m")
+                        .replace("kind:", "timeout: 2m, kind:"));
+
+        assertThat(ok("probe run --once --output wide --config", patient.toString(), "--context", path("reader")))
+                .contains(
+                        "verbs answer",
+                        "6 streams open",
+                        "negotiated http3",
+                        "negotiated http2",
+                        "3 nodes told of a change");
+    }
+
+    @Test
+    @Order(2)
+    void agent_alertsOnAnExperiment_andOnItsOwnFile() throws Exception {
+        try (Inbox inbox = new Inbox()) {
+            String probes = "notify: " + inbox.yaml()
+                    + "\nprobes: [{name: tls, kind: transport, interval: 500ms, params: {node: node-2, transport: http2}}]";
+            Path file = Files.writeString(directory.resolve("probes.yaml"), probes);
+            spawn("probe run --config", file.toString(), "--data", path("agent"), "--context", path("reader"));
+            ok(experiment("certificate --target node-2 --for 10m --tolerance 30s --no-wait"));
+            assertThat(inbox.mails.take()).contains("tls is failing");
+
+            Files.writeString(file, "probes: [{kind: nothing}]");
+            ok("mesh experiments stop");
+
+            assertThat(inbox.posts.take()).contains("tls is failing");
+            assertThat(inbox.mails.take()).contains("tls is healthy");
+            assertThat(directory.resolve("children.log"))
+                    .content()
+                    .contains("the probes stay as they were", "probe 'nothing'");
+            assertThat(Path.of(ok("probe report --data", path("agent")).strip()))
+                    .content()
+                    .contains("<td>tls</td>");
+        }
+    }
+
+    @Test
+    @Order(3)
+    void experimenterAndTarget_areKilled_andTheFaultDoesNotComeBack() throws Exception {
+        spawn(experiment("latency --delay 20ms --target node-3 --for 20s --tolerance 30s"));
+        awaitFault("node-3", true);
+
+        endChildren();
+        kill("node-3");
+        ok("quorum up");
+
+        await("completed", "mesh experiments status");
+        assertThat(client.quorum()
+                        .status("node-3", Duration.ofMinutes(1))
+                        .getChaos()
+                        .getExperiment())
+                .isZero();
+        assertThat(said("mesh audit list --kind experiment --output wide"))
+                .contains("StartExperiment", "StopExperiment", "EndExperiment");
+    }
+
+    @Test
+    @Order(4)
+    void scenario_isJudgedByJepsensChecker_andLeavesNothing() throws Exception {
+        experiment("restart");
+        Path file = Files.writeString(
+                directory.resolve("scenarios.yaml"),
+                "scenarios: [{id: a, objectives: {checkers: [linearizable]}, steps: [{experiment: {fault: restart, nodes: [follower], duration: 6s, tolerance: 30s}}]}]");
+
+        assertThat(ok("chaos run --yes", file.toString(), "--context", path("quorum"), "--out", path("runs/1")))
+                .contains("a: valid");
+        assertThat(ok("mesh config list")).doesNotContain("meshkit-chaos");
+    }
+
+    @Test
+    @Order(5)
+    void guards_holdInADryRunToo_andTheSettingIsAudited() throws Exception {
+        String dryRun = "mesh experiments start restart --reason test --dry-run";
+        assertThat(said(dryRun + " --target leader,follower")).contains("no minority");
+        assertThat(said(dryRun + " --context", path("reader"))).contains("mesh.admin");
+        assertThat(said(experiment("restart").replace(" --yes", ""))).contains("not confirmed");
+
+        String follower = client.quorum().status().getLeader().equals("node-1") ? "node-2" : "node-1";
+        Path config = directory.resolve("quorum/" + follower + "/server.yaml");
+        String enabled = Files.readString(config);
+        Files.writeString(config, enabled.replace("enabled: true", "enabled: false"));
+        ok("server reload");
+        await("chaos.enabled is off on " + follower, dryRun);
+        await("chaos.enabled", "mesh audit list --verb NoteReload --json");
+        Files.writeString(config, enabled);
+        ok("server reload");
+    }
+
+    @Test
+    @Order(6)
+    void anotherMemberDies_andTheTargetLiftsItsFaultWithoutAMajority() throws Exception {
+        String leader = client.quorum().status().getLeader();
+        String target = leader.equals("node-1") ? "node-2" : "node-1";
+        ok(experiment("loss --percent 100 --for 15m --no-wait --target " + target));
+        await("refused by experiment", "mesh probes list --timeout 1s --node " + target);
+
+        kill(leader);
+
+        await("the steady state broke", "mesh experiments status");
+        awaitFault(target, false);
+        assertThat(said("mesh experiments start restart --reason test --yes --target " + target))
+                .contains(leader + " does not answer");
+    }
+}

@@ -1,0 +1,134 @@
+package io.omnirelay.cli.chaos;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonParser;
+import com.google.protobuf.util.Durations;
+import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.History;
+import io.meshkit.v1.Scenario;
+import io.meshkit.v1.ScenarioObjectives;
+import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.report.Inbox;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Timeout(120)
+class ChaosCommandTest {
+    private static final String SHIPPED = "../deploy/chaos/chaos-scenarios.yaml";
+
+    @TempDir
+    Path directory;
+
+    private String file(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve(name).getParent());
+        return Files.writeString(directory.resolve(name), text).toString();
+    }
+
+    private Cli.Result run(String... arguments) {
+        return new Cli(directory).run(arguments);
+    }
+
+    @Test
+    void shippedScenarios_areClean_andHurtNoQuorumUnconfirmed() {
+        assertThat(run("chaos", "list", SHIPPED).out()).contains("leader-lost");
+        assertThat(run("chaos", "run", SHIPPED, "--context", "mine").err()).contains("not confirmed");
+        assertThat(run("chaos", "run", SHIPPED, "--only", "life").err()).contains("no scenario has the id or tag life");
+    }
+
+    @Test
+    void lint_namesAllProblems() throws Exception {
+        Cli.Result result = run("chaos", "lint", file("bad.yaml", """
+                scenarios:
+                - {id: ../a, steps: [{fault: kil}], objectives: {checkers: [watch]}, prerequisites: {scenarios: [b]}}
+                - {id: b, steps: [{experiment: {fault: loss, nodes: [leader, follower]}}, {fault: kill, duration: 1s}]}
+                """));
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err().replaceAll("\\s+", " "))
+                .contains(
+                        "its id must",
+                        "no nemesis 'kil'",
+                        "kil needs a duration",
+                        "no checker watch",
+                        "b is no earlier",
+                        "loss needs a percent",
+                        "only a minority",
+                        "all experiments");
+    }
+
+    @Test
+    void objectives_countWhatSucceeded_alsoUpToTheEnd() {
+        Judge judge = new Judge(Scenario.newBuilder()
+                .setId("a")
+                .setObjectives(ScenarioObjectives.newBuilder()
+                        .setOkPercentMin(60)
+                        .setP99Max(Durations.fromSeconds(1))
+                        .setOutageMax(Durations.fromSeconds(8)))
+                .build());
+        List<EventType> types = List.of(EventType.INVOKE, EventType.OK, EventType.INVOKE, EventType.FAIL);
+
+        judge.measure(
+                new History(IntStream.range(0, 4)
+                        .mapToObj(i -> new Event(i, i * 1_000_000_000L, "1", types.get(i), "read", "k", null))
+                        .toList()),
+                Duration.ofSeconds(10));
+
+        assertThat(judge.result(directory).getReasonsList())
+                .containsExactly("50.0 % succeeded, less than 60.0", "the longest outage was 9s, more than 8s");
+    }
+
+    @Test
+    void report_gates_compares_andNotifies() throws Exception {
+        assertThat(run("chaos", "report", file("0/r.yaml", "results: [{id: a, verdict: skipped}]"))
+                        .exitCode())
+                .isEqualTo(2);
+        assertThat(run(
+                                "chaos",
+                                "report",
+                                file(
+                                        "1/r.yaml",
+                                        "results: [{id: a, verdict: valid}, {id: b, verdict: valid, duration: 2s}]"))
+                        .exitCode())
+                .isZero();
+        String worse = file(
+                "2/r.yaml",
+                "results: [{id: a, verdict: invalid, reasons: ['<i>\"'], artifacts: ['javascript:x']}, {id: b, verdict: valid, duration: 3s}]");
+        try (Inbox inbox = new Inbox()) {
+            Cli.Result result = run("chaos", "report", worse, "--notify", file("notify.yaml", inbox.yaml()));
+
+            assertThat(result.exitCode()).isOne();
+            assertThat(result.err()).contains("status 503").doesNotContain("secret");
+            assertThat(JsonParser.parseString(inbox.posts.take())
+                            .getAsJsonObject()
+                            .get("text")
+                            .getAsString())
+                    .contains("a: invalid, 0 s; <i>\"");
+            assertThat(inbox.mails.take()).contains("Subject: Scenarios INVALID: 1 of 2 valid", "To: b@example.org");
+
+            assertThat(run(
+                                    "chaos",
+                                    "report",
+                                    worse,
+                                    "--notify",
+                                    file("tls.yaml", inbox.yaml().replace("true", "false")))
+                            .err())
+                    .contains("STARTTLS");
+            assertThat(inbox.mails).isEmpty();
+        }
+        assertThat(directory.resolve("2/report.html"))
+                .content()
+                .contains("was valid", "duration 1.5 times the median", "href=\"./javascript%3Ax\"")
+                .doesNotContain("<i>");
+        assertThat(directory.resolve("2/junit.xml")).content().contains("tests=\"2\" failures=\"1\"");
+        assertThat(directory.resolve("history.jsonl")).content().hasLineCount(3);
+    }
+}
