@@ -176,7 +176,8 @@ class ExperimentsIT {
 
     @Test
     @Order(3)
-    void experimenterAndTarget_areKilled_andTheFaultDoesNotComeBack() throws Exception {
+    void experimenterAgentAndTarget_areKilled_andTheFaultDoesNotComeBack() throws Exception {
+        spawn("probe run --config ../deploy/chaos/probes.yaml --data", path("agent"), "--context", path("reader"));
         spawn(experiment("latency --delay 20ms --target node-3 --for 20s --tolerance 30s"));
         awaitFault("node-3", true);
 

@@ -87,8 +87,9 @@ final class Agent {
     }
 
     private Probe.Outcome self() {
-        String wrong = String.join("; ", troubles.values());
-        return Probe.Outcome.of(wrong.isEmpty(), wrong.isEmpty() ? "runs" : wrong);
+        // Without the details: they may quote the file, which has secrets.
+        String wrong = String.join("; ", troubles.keySet());
+        return Probe.Outcome.of(wrong.isEmpty(), wrong.isEmpty() ? "runs" : wrong + "; its output says why");
     }
 
     List<ProbeResult> runOnce() {

@@ -12,11 +12,13 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.verbs.leader.LeaderProposals;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.EndExperimentRequest;
 import io.meshkit.v1.Experiment;
 import io.meshkit.v1.ExperimentFault;
 import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.RegistryRecord;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -88,10 +90,16 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
 
     @Override
     public void applied(long index, Applied applied) {
-        if (applied.hasChange(change -> change.getAfter().hasExperiment())) {
+        for (AuditEntry entry : applied.entries()) {
+            entry.getChangesList().forEach(change -> note(index, change.getAfter()));
+        }
+    }
+
+    private void note(long index, RegistryRecord changed) {
+        if (changed.hasExperiment()) {
             // One at a time: whatever has changed, the former fault is over.
             disturbance.lift();
-            startedHere = index > replayedIndex ? latest().getNumber() : 0;
+            startedHere = index > replayedIndex ? changed.getExperiment().getNumber() : 0;
             changes.release();
         }
     }
@@ -136,7 +144,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
             this.steady = steady;
             this.proposals = proposals;
             this.action = action;
-            // A wall clock that is wrong can only shorten it.
+            // However wrong the wall clock is, it lasts no longer than planned.
             long leftMs = Math.clamp(
                     Times.unixMs(experiment.getEndsAt()) - System.currentTimeMillis(), 0, Times.ms(plan.getDuration()));
             this.end = Deadline.inMs(leftMs);
