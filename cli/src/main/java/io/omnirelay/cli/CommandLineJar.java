@@ -58,7 +58,9 @@ public final class CommandLineJar {
 
     /** Signatures are valid only for the original jar; native libraries lie beside, see {@link NativeLibraries}. */
     private static final Pattern LEFT_OUT = Pattern.compile(
-            "META-INF/(MANIFEST\\.MF|[^/]+\\.(SF|RSA|DSA|EC)|native/.*|maven/.*|versions/.*)|(.*/)?module-info\\.class|.*/");
+            "META-INF/(MANIFEST\\.MF|[^/]+\\.(SF|RSA|DSA|EC)|native/.*|maven/.*|versions/.*)|(.*/)?module-info\\.class|.*/"
+                    // A program of its own, which needs jepsen.
+                    + "|io/omnirelay/cli/chaos/.*");
 
     private CommandLineJar() {}
 

@@ -16,7 +16,8 @@ import picocli.CommandLine.Model.CommandSpec;
  */
 final class OptionNames {
     /** Words of the API for which people also use another one. */
-    private static final Map<String, String> WORDS = Map.of("sort", "order", "host", "address", "ending", "expire");
+    private static final Map<String, String> WORDS =
+            Map.of("sort", "order", "host", "address", "ending", "expire", "endpoint", "transport");
 
     /** Words of options that occur in no field. */
     private static final List<String> SILENT = List.of("sim", "require", "expected");

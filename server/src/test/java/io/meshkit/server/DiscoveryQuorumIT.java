@@ -54,7 +54,7 @@ class DiscoveryQuorumIT {
             assertThat(ads.want("endpoints", "orders").next("endpoints").ports("orders"))
                     .isEqualTo("{0=[80]}");
             ads.answer("endpoints", "no");
-            ads.want("cluster").accept("cluster");
+            ads.want("listener").accept("listener");
             try (Rest rest = new Rest(quorum, "node-1")) {
                 assertThat(rest.call(QuorumFiles.READER_TOKEN, "GET", "/metrics", "")
                                 .body())

@@ -19,11 +19,11 @@ final class ServiceFields {
     @Nullable
     String file;
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "Of its peers. Default without --peer-selector: NAME.")
+    @Option(names = "--role", paramLabel = "ROLE", description = "Of its peers. Default without --selector: NAME.")
     @Nullable
     String role;
 
-    @Option(names = "--peer-selector", paramLabel = "SELECTOR", description = "Its peers, by their labels.")
+    @Option(names = "--selector", paramLabel = "SELECTOR", description = "Its peers, by their labels.")
     @Nullable
     String selector;
 

@@ -10,7 +10,8 @@ import picocli.codegen.docgen.manpage.ManPageGenerator;
 
 /** Writes the manual page of each command, as AsciiDoc. */
 public final class ManPages {
-    private static final Set<String> PROGRAMS = Set.of("omnirelay server", "omnirelay bench", "omnirelay jepsen", "omnirelay chaos");
+    private static final Set<String> PROGRAMS =
+            Set.of("omnirelay server", "omnirelay bench", "omnirelay jepsen", "omnirelay chaos");
 
     private ManPages() {}
 

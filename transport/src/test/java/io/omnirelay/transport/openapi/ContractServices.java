@@ -7,15 +7,18 @@ import io.meshkit.v1.Audit;
 import io.meshkit.v1.Bootstrap;
 import io.meshkit.v1.Clusters;
 import io.meshkit.v1.Config;
+import io.meshkit.v1.Experiments;
 import io.meshkit.v1.Leaders;
 import io.meshkit.v1.Leases;
 import io.meshkit.v1.Ownership;
 import io.meshkit.v1.Peers;
 import io.meshkit.v1.Policies;
+import io.meshkit.v1.Probes;
 import io.meshkit.v1.Quorum;
 import io.meshkit.v1.Quotas;
 import io.meshkit.v1.Rebalance;
 import io.meshkit.v1.ReplicationProto;
+import io.meshkit.v1.Services;
 import io.meshkit.v1.Settings;
 import io.meshkit.v1.Shards;
 import io.meshkit.v1.Snapshots;
@@ -25,6 +28,7 @@ import io.meshkit.v1.Versions;
 import io.meshkit.v1.Watch;
 import io.omnirelay.mesh.control.v1.Control;
 import io.omnirelay.mesh.control.v1.ControlRestOuterClass;
+import io.omnirelay.mesh.control.v1.ProbeEvents;
 import io.omnirelay.session.v1.Session;
 import java.util.List;
 import java.util.stream.Stream;
@@ -53,6 +57,10 @@ final class ContractServices {
                     Rebalance.getDescriptor(),
                     Settings.getDescriptor(),
                     Snapshots.getDescriptor(),
+                    Services.getDescriptor(),
+                    Probes.getDescriptor(),
+                    Experiments.getDescriptor(),
+                    ProbeEvents.getDescriptor(),
                     Control.getDescriptor(),
                     ControlRestOuterClass.getDescriptor(),
                     Session.getDescriptor())
