@@ -3,6 +3,7 @@ package io.omnirelay.transport;
 import com.google.protobuf.Any;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.grpc.Metadata;
+import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.StatusRuntimeException;
@@ -12,6 +13,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.tls.ClientTlsFailures;
 import java.io.IOException;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +56,18 @@ public final class Errors {
      */
     public static StatusRuntimeException toGrpc(Throwable failure) {
         return failure instanceof StatusRuntimeException status ? status : toGrpc(of(failure));
+    }
+
+    /** Ends a call with the error. */
+    public static void close(ServerCall<?, ?> call, RegistryException error) {
+        StatusRuntimeException status = toGrpc(error);
+        call.close(status.getStatus(), Objects.requireNonNullElseGet(status.getTrailers(), Metadata::new));
+    }
+
+    /** For an interceptor: ends a call before it has begun, and returns a listener that ignores the rest. */
+    public static <Q> ServerCall.Listener<Q> refuse(ServerCall<Q, ?> call, RegistryException error) {
+        close(call, error);
+        return new ServerCall.Listener<>() {};
     }
 
     /** Our form of any failure: finds a {@link RegistryException} or a gRPC status in the chain of causes. */

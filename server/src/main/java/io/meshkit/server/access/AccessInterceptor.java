@@ -7,7 +7,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.options.Scope;
@@ -59,10 +58,7 @@ public final class AccessInterceptor implements ServerInterceptor {
             principal = authenticator.authorize(presented, rule);
             authenticator.narrow(principal, headers.get(MESH_SCOPE), rule);
         } catch (RegistryException e) {
-            StatusRuntimeException refusal = Errors.toGrpc(e);
-            Metadata trailers = refusal.getTrailers();
-            call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-            return new ServerCall.Listener<>() {};
+            return Errors.refuse(call, e);
         }
         Revalidation again = () -> authenticator.recheck(presented, rule);
         return Contexts.interceptCall(

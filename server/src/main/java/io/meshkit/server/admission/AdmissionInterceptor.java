@@ -7,7 +7,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.meshkit.api.RegistryException;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
@@ -39,10 +38,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         try {
             permit = admission.admit(principal.name(), kind(call));
         } catch (RegistryException e) {
-            StatusRuntimeException refusal = Errors.toGrpc(e);
-            Metadata trailers = refusal.getTrailers();
-            call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-            return new ServerCall.Listener<>() {};
+            return Errors.refuse(call, e);
         }
         try {
             return new Listening<>(next.startCall(new Closing<>(call, permit), headers), permit);

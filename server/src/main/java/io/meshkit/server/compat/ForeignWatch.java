@@ -7,7 +7,6 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.watch.WatchVerbs;
 import io.meshkit.v1.WatchResponse;
@@ -84,9 +83,7 @@ final class ForeignWatch<Q, R> implements ServerCallHandler<Q, R> {
                 watch.onHalfClose();
                 return;
             }
-            StatusRuntimeException failure = Errors.toGrpc(refused);
-            Metadata trailers = failure.getTrailers();
-            call.close(failure.getStatus(), trailers == null ? new Metadata() : trailers);
+            Errors.close(call, refused);
         }
 
         @Override

@@ -5,7 +5,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ChaosStatus;
@@ -17,7 +16,6 @@ import io.meshkit.v1.ProbeState;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
@@ -143,12 +141,12 @@ public final class Disturbance implements ServerInterceptor {
                         call.getMethodDescriptor().getServiceName())) {
             NegotiatedTransport way = call.getAttributes().get(NegotiatedTransport.KEY);
             if ((way != null && refuses(way.transportName())) || !passes()) {
-                StatusRuntimeException refusal = Errors.toGrpc(RegistryException.of(
-                        ErrorCode.NO_LEADER,
-                        "refused by experiment " + fault.experiment().getNumber(),
-                        "ask another node; omnirelay mesh experiments status says until when"));
-                call.close(refusal.getStatus(), Objects.requireNonNullElseGet(refusal.getTrailers(), Metadata::new));
-                return new ServerCall.Listener<>() {};
+                return Errors.refuse(
+                        call,
+                        RegistryException.of(
+                                ErrorCode.NO_LEADER,
+                                "refused by experiment " + fault.experiment().getNumber(),
+                                "ask another node; omnirelay mesh experiments status says until when"));
             }
         }
         return next.startCall(call, headers);

@@ -8,7 +8,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.query.MemberRows;
@@ -67,11 +66,8 @@ final class NodeGate implements ServerInterceptor {
         String method = call.getMethodDescriptor().getFullMethodName();
         if (caller.isEmpty() || !may(caller.get(), shown.get(), method)) {
             // NO_LEADER, because nothing was done, and the node's client may try another node.
-            StatusRuntimeException refusal = Errors.toGrpc(
-                    refusal(caller.map(NodeId::value).orElse("a node without a certificate that is valid now")));
-            Metadata trailers = refusal.getTrailers();
-            call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-            return new ServerCall.Listener<>() {};
+            return Errors.refuse(
+                    call, refusal(caller.map(NodeId::value).orElse("a node without a certificate that is valid now")));
         }
         Context context = Context.current().withValues(CALLER, caller.get(), CERTIFICATE, shown.get());
         return Contexts.interceptCall(

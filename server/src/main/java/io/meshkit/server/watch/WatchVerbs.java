@@ -8,7 +8,6 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.VerbRule;
@@ -132,7 +131,7 @@ public final class WatchVerbs {
                 if (known.getCause() != null) {
                     LOG.error("a watch cannot begin: {}", known.getMessage(), known);
                 }
-                close(call, known);
+                Errors.close(call, known);
             }
         }
 
@@ -181,12 +180,6 @@ public final class WatchVerbs {
         }
     }
 
-    private static void close(ServerCall<?, ?> call, RegistryException error) {
-        StatusRuntimeException failure = Errors.toGrpc(error);
-        Metadata trailers = failure.getTrailers();
-        call.close(failure.getStatus(), trailers == null ? new Metadata() : trailers);
-    }
-
     private record CallSink(ServerCall<Message, EncodedMessage> call, Revalidation rights) implements Sink {
         @Override
         public boolean isReady() {
@@ -205,7 +198,7 @@ public final class WatchVerbs {
 
         @Override
         public void fail(RegistryException error) {
-            close(call, error);
+            Errors.close(call, error);
         }
 
         @Override

@@ -6,7 +6,6 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail.Applied;
@@ -63,10 +62,7 @@ public final class PolicyGate implements ServerInterceptor {
         try {
             enter(service, way, headers.get(DOWNGRADE), call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
         } catch (RegistryException e) {
-            StatusRuntimeException refusal = Errors.toGrpc(e);
-            Metadata trailers = refusal.getTrailers();
-            call.close(refusal.getStatus(), trailers == null ? new Metadata() : trailers);
-            return new ServerCall.Listener<>() {};
+            return Errors.refuse(call, e);
         }
         return new Ending<>(next.startCall(call, headers), way);
     }
