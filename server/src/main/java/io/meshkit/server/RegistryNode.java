@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
 final class RegistryNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryNode.class);
 
-    private static final long HAND_OVER_MS = 8_000;
+    static final long HAND_OVER_MS = 8_000;
 
     private final Closing closing;
     private final NodeAnswers answers;

@@ -15,7 +15,6 @@ import java.util.Map;
 
 /** Starts the parts by which a node examines itself: probes and experiments. Closing the node stops them. */
 record SelfChecks(NodeContext node, ClientState clients, NodeAnswers answers, SteadyState steady) {
-    private static final long HAND_OVER_MS = 8_000;
 
     /** @throws ConfigException if the file of probes is wrong */
     void start(EndedCertificate certificate, FatalHandler lives) throws ConfigException {
@@ -46,7 +45,7 @@ record SelfChecks(NodeContext node, ClientState clients, NodeAnswers answers, St
 
     private boolean handOver() {
         boolean led = answers.replica().isLeader();
-        answers.leadership().handOver(Deadline.inMs(HAND_OVER_MS));
+        answers.leadership().handOver(Deadline.inMs(RegistryNode.HAND_OVER_MS));
         return led && !answers.replica().isLeader();
     }
 }

@@ -23,6 +23,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -51,7 +52,8 @@ public final class ServiceStatuses {
 
     public void register(MetricRegistry metrics) {
         // Once for all gauges of a scrape.
-        Supplier<List<ServiceStatus>> recent = Suppliers.memoizeWithExpiration(this::all, Duration.ofSeconds(1));
+        Supplier<List<ServiceStatus>> recent =
+                Suppliers.memoizeWithExpiration(() -> statuses(name -> true), Duration.ofSeconds(1));
         metrics.register("meshkit_services", (Gauge<Number>) () -> recent.get().size());
         metrics.register("meshkit_service_endpoints", (Gauge<Number>) () ->
                 recent.get().stream().mapToLong(ServiceStatus::getEndpoints).sum());
@@ -72,9 +74,7 @@ public final class ServiceStatuses {
 
     private Message answer(String name, Deadline deadline) {
         freshness.confirm(deadline);
-        List<ServiceStatus> asked = all().stream()
-                .filter(status -> name.isEmpty() || status.getName().equals(name))
-                .toList();
+        List<ServiceStatus> asked = statuses(each -> name.isEmpty() || each.equals(name));
         if (asked.isEmpty() && !name.isEmpty()) {
             throw new RegistryException(ServiceNames.notFound(name));
         }
@@ -84,7 +84,7 @@ public final class ServiceStatuses {
                 .build();
     }
 
-    private List<ServiceStatus> all() {
+    private List<ServiceStatus> statuses(Predicate<String> isAsked) {
         Map<String, Integer> following = new HashMap<>();
         Map<String, TreeMap<String, String>> refusals = new HashMap<>();
         clients.get().forEach(client -> {
@@ -97,6 +97,9 @@ public final class ServiceStatuses {
         List<ServiceStatus> all = new ArrayList<>();
         for (Resolution resolution : catalog.services()) {
             String name = resolution.service().getName();
+            if (!isAsked.test(name)) {
+                continue;
+            }
             ServiceStatus.Builder status = ServiceStatus.newBuilder()
                     .setName(name)
                     .setHasRecord(resolution.hasRecord())

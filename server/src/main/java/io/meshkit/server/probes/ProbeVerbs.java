@@ -15,6 +15,8 @@ import io.meshkit.v1.ProbeResults;
 import io.meshkit.v1.RunProbeRequest;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -42,9 +44,17 @@ public record ProbeVerbs(ProbeScheduler scheduler) {
 
     /** For the probes that the scheduler has now. */
     public void observe(MetricRegistry metrics) {
-        scheduler.latest().forEach(result -> measure(metrics, result));
-        scheduler.listen(result -> {
+        // Runs have begun: it listens first, and an older result does not replace a newer one.
+        Map<String, Long> runs = new ConcurrentHashMap<>();
+        Consumer<ProbeResult> measured = result -> runs.compute(result.getProbe(), (probe, newest) -> {
+            if (newest != null && newest > result.getRuns()) {
+                return newest;
+            }
             measure(metrics, result);
+            return result.getRuns();
+        });
+        scheduler.listen(result -> {
+            measured.accept(result);
             if (result.getChanged()) {
                 LOG.atLevel(result.getOk() ? Level.INFO : Level.WARN)
                         .log(
@@ -54,6 +64,7 @@ public record ProbeVerbs(ProbeScheduler scheduler) {
                                 result.getMessage());
             }
         });
+        scheduler.latest().forEach(measured);
     }
 
     private static void measure(MetricRegistry metrics, ProbeResult result) {
