@@ -12,6 +12,9 @@ final class NodeFlags {
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:MaxHeapFreeRatio=50",
             "-XX:G1PeriodicGCInterval=120000",
+            "-XX:FreqInlineSize=50",
+            "-XX:InlineSmallCode=500",
+            "-XX:MaxInlineLevel=6",
             "-Dio.netty.jfr.enabled=false");
 
     static final List<String> ON_LINUX =
