@@ -9,12 +9,7 @@ import java.util.concurrent.CompletableFuture;
  * Requests that a replica makes to other members outside Raft. The server implements them over its node-to-node
  * channel (mTLS under the Raft CA).
  */
-public interface PeerRpc {
-    /**
-     * The member's current Raft term, read after this call was made. Fails if the member does not answer within the
-     * timeout.
-     */
-    CompletableFuture<Long> currentTerm(NodeId member, long timeoutMs);
+public interface PeerRpc extends MemberTerms {
 
     /**
      * Whether the leader is gone, as far as the member can see. Fails if the member does not answer within the timeout

@@ -43,7 +43,7 @@ public final class ReadBarrier {
 
     private final NodeId self;
     private final Leadership.Source source;
-    private final PeerRpc peers;
+    private final MemberTerms peers;
     private final long roundTimeoutMs;
     private final LongSupplier nanoTime;
     private final Executor executor;
@@ -59,7 +59,7 @@ public final class ReadBarrier {
     public ReadBarrier(
             NodeId self,
             Leadership.Source source,
-            PeerRpc peers,
+            MemberTerms peers,
             long roundTimeoutMs,
             LongSupplier nanoTime,
             Executor executor) {
@@ -94,14 +94,15 @@ public final class ReadBarrier {
         Round late = null;
         Round slow = null;
         synchronized (this) {
+            if (running == null) {
+                return;
+            }
             expired = reads.removeIf(read -> read.deadlineNanos() - nowNanos <= 0);
-            if (running != null) {
-                long tookNanos = nowNanos - running.startedNanos;
-                if (tookNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {
-                    late = running;
-                } else if (tookNanos >= PATIENCE_NANOS) {
-                    slow = running;
-                }
+            long tookNanos = nowNanos - running.startedNanos;
+            if (tookNanos >= TimeUnit.MILLISECONDS.toNanos(roundTimeoutMs)) {
+                late = running;
+            } else if (tookNanos >= PATIENCE_NANOS) {
+                slow = running;
             }
         }
         fail(expired, Errors.deadlineNotApplied("time ran out while the leader's term was being confirmed"));
@@ -120,6 +121,10 @@ public final class ReadBarrier {
             all = reads.removeIf(read -> true);
         }
         fail(all, source.notLeading());
+    }
+
+    public synchronized boolean isIdle() {
+        return running == null;
     }
 
     /** The number of rounds begun, for metrics and tests. */

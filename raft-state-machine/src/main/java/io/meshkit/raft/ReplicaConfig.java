@@ -24,6 +24,7 @@ import java.util.UUID;
  * @param earlyElection   this member starts an election without waiting for the timeout when a majority confirms that
  *                        the leader's process is gone, and answers others that ask
  * @param tls             empty means a plain-text Raft port: only for tests on loopback
+ * @param links           this member opens and accepts links (ADR-0035); they need TLS
  */
 public record ReplicaConfig(
         NodeId self,
@@ -36,7 +37,8 @@ public record ReplicaConfig(
         Optional<RaftTls> tls,
         RaftTimeouts timeouts,
         RaftLimits limits,
-        SnapshotPolicy snapshots) {
+        SnapshotPolicy snapshots,
+        boolean links) {
 
     public ReplicaConfig {
         members = List.copyOf(members);
@@ -68,12 +70,24 @@ public record ReplicaConfig(
                 Optional.of(tls),
                 RaftTimeouts.defaults(),
                 RaftLimits.defaults(),
-                SnapshotPolicy.defaults());
+                SnapshotPolicy.defaults(),
+                true);
     }
 
     public ReplicaConfig withFormatWhenEmpty(boolean other) {
         return new ReplicaConfig(
-                self, clusterId, members, directory, other, joining, earlyElection, tls, timeouts, limits, snapshots);
+                self,
+                clusterId,
+                members,
+                directory,
+                other,
+                joining,
+                earlyElection,
+                tls,
+                timeouts,
+                limits,
+                snapshots,
+                links);
     }
 
     public ReplicaConfig withJoining(boolean other) {
@@ -88,12 +102,24 @@ public record ReplicaConfig(
                 tls,
                 timeouts,
                 limits,
-                snapshots);
+                snapshots,
+                links);
     }
 
     public ReplicaConfig withEarlyElection(boolean other) {
         return new ReplicaConfig(
-                self, clusterId, members, directory, formatWhenEmpty, joining, other, tls, timeouts, limits, snapshots);
+                self,
+                clusterId,
+                members,
+                directory,
+                formatWhenEmpty,
+                joining,
+                other,
+                tls,
+                timeouts,
+                limits,
+                snapshots,
+                links);
     }
 
     public ReplicaConfig withTimeouts(RaftTimeouts other) {
@@ -108,7 +134,8 @@ public record ReplicaConfig(
                 tls,
                 other,
                 limits,
-                snapshots);
+                snapshots,
+                links);
     }
 
     public ReplicaConfig withLimits(RaftLimits other) {
@@ -123,7 +150,8 @@ public record ReplicaConfig(
                 tls,
                 timeouts,
                 other,
-                snapshots);
+                snapshots,
+                links);
     }
 
     public ReplicaConfig withSnapshots(SnapshotPolicy other) {
@@ -138,6 +166,23 @@ public record ReplicaConfig(
                 tls,
                 timeouts,
                 limits,
+                other,
+                links);
+    }
+
+    public ReplicaConfig withLinks(boolean other) {
+        return new ReplicaConfig(
+                self,
+                clusterId,
+                members,
+                directory,
+                formatWhenEmpty,
+                joining,
+                earlyElection,
+                tls,
+                timeouts,
+                limits,
+                snapshots,
                 other);
     }
 

@@ -1,6 +1,8 @@
 package io.meshkit.raft;
 
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
@@ -22,6 +24,8 @@ public final class Sweeper implements AutoCloseable {
 
     private final Thread thread;
     private volatile boolean closed;
+    private volatile boolean hurried;
+    private volatile boolean resting;
 
     /**
      * @param isCalm whether the next sweep may wait longer
@@ -31,16 +35,41 @@ public final class Sweeper implements AutoCloseable {
         this.thread = Thread.ofPlatform().name(name).daemon().start(() -> run(nanoTime, isCalm, List.copyOf(sweeps)));
     }
 
+    /** Ends a calm: the next sweep comes within {@link #INTERVAL_MS}. */
+    public void hurry() {
+        hurried = true;
+        if (resting) {
+            LockSupport.unpark(thread);
+        }
+    }
+
     @Override
     public void close() {
         closed = true;
         thread.interrupt();
     }
 
+    private void pause(boolean calm) throws InterruptedException {
+        if (!calm || hurried) {
+            Thread.sleep(INTERVAL_MS);
+            return;
+        }
+        resting = true;
+        if (!hurried) {
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CALM_INTERVAL_MS));
+        }
+        resting = false;
+        // What has just begun is mostly over by then, so that one sweep is enough.
+        if (hurried || closed) {
+            Thread.sleep(INTERVAL_MS / 2);
+        }
+    }
+
     private void run(LongSupplier nanoTime, BooleanSupplier isCalm, List<LongConsumer> sweeps) {
         while (!closed) {
             try {
-                Thread.sleep(isCalm.getAsBoolean() ? CALM_INTERVAL_MS : INTERVAL_MS);
+                pause(isCalm.getAsBoolean());
+                hurried = false;
             } catch (InterruptedException e) {
                 return;
             }

@@ -31,7 +31,8 @@ final class ReplicaConfigs {
                         Optional.of(live))),
                 config.raft().timeouts(),
                 config.raft().limits(),
-                config.raft().snapshots());
+                config.raft().snapshots(),
+                config.raft().links());
     }
 
     static StoreOpener opener(ServerConfig.Storage storage) {

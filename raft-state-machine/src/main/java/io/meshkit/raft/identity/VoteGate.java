@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * While it is closed, this member neither votes nor leads.
@@ -27,6 +28,9 @@ public final class VoteGate {
     private boolean wasOpen;
     private long openedNanos;
     private Supplier<List<Set<NodeId>>> voters = () -> List.of(Set.of());
+
+    /** Voters of whom a majority is among the knowing. Each sweep asks, and nobody stops knowing. */
+    private @Nullable List<Set<NodeId>> openFor;
 
     public VoteGate(NodeId self, boolean returning, LongSupplier nanoTime) {
         this.returning = returning;
@@ -85,9 +89,14 @@ public final class VoteGate {
         if (isStale || returning) {
             return false;
         }
-        TermQuorum count = new TermQuorum(0, voters.get());
+        List<Set<NodeId>> now = voters.get();
+        if (now.equals(openFor)) {
+            return true;
+        }
+        TermQuorum count = new TermQuorum(0, now);
         knowing.forEach(member -> count.reported(member, 0));
-        return count.verdict() == TermQuorum.Verdict.CONFIRMED;
+        openFor = count.verdict() == TermQuorum.Verdict.CONFIRMED ? now : null;
+        return openFor != null;
     }
 
     /** Waits for the gate to open: an election should not fail because the ports open one after the other. */

@@ -2,9 +2,12 @@ package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.link.FollowerLink;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -23,10 +26,10 @@ final class CommitSpreader {
     /** A follower that has not answered for this long gets no extra heartbeat: it may be down. */
     private static final long SILENT_MS = 1000;
 
-    private final List<LogAppender> appenders = new CopyOnWriteArrayList<>();
+    private final List<LeanAppender> appenders = new CopyOnWriteArrayList<>();
 
     /** Adds a log appender of this member; each term of leadership creates new ones. */
-    void add(LogAppender appender) {
+    void add(LeanAppender appender) {
         appenders.removeIf(former -> !former.isRunning());
         appenders.add(appender);
     }
@@ -43,10 +46,28 @@ final class CommitSpreader {
                 .toList();
     }
 
-    /** Sends heartbeats to followers that do not know the newest commit index, if the log is quiet. */
-    void spread(RaftServer.Division division) {
+    /** Empty unless this member replicates its log to that one. */
+    Optional<FollowerLink> link(NodeId member) {
+        for (LeanAppender appender : appenders) {
+            if (appender.getFollowerId().toString().equals(member.value()) && appender.isRunning()) {
+                return Optional.of(appender.link());
+            }
+        }
+        return Optional.empty();
+    }
+
+    long linksInUse() {
+        return appenders.stream().filter(appender -> appender.link().isInUse()).count();
+    }
+
+    /**
+     * Sends the newest commit index to followers that do not know it, if the log is quiet.
+     *
+     * @return whether this member leads, and nothing is left to send before its next entry
+     */
+    boolean spread(RaftServer.Division division) {
         if (!division.getInfo().isLeader()) {
-            return;
+            return false;
         }
         RaftLog log = division.getRaftLog();
         long committed = log.getLastCommittedIndex();
@@ -54,15 +75,17 @@ final class CommitSpreader {
         if (last != null && last.getIndex() > committed) {
             // An appender misses a signal that comes just before it sleeps, and would wait for the next heartbeat.
             appenders.forEach(LogAppender::notifyLogAppender);
-            return;
+            return false;
         }
-        for (LogAppender appender : appenders) {
-            if (appender.isRunning()
-                    && appender.getFollower().getCommitIndex() < committed
-                    && appender.getFollower().getMatchIndex() >= committed
-                    && appender.getFollower().getLastRpcResponseTime().elapsedTimeMs() < SILENT_MS) {
-                appender.triggerHeartbeat();
+        boolean done = true;
+        for (LeanAppender appender : appenders) {
+            FollowerInfo follower = appender.getFollower();
+            if (follower.getCommitIndex() < committed
+                    && appender.isRunning()
+                    && follower.getLastRpcResponseTime().elapsedTimeMs() < SILENT_MS) {
+                done &= follower.getMatchIndex() >= committed && appender.sendCommit();
             }
         }
+        return done;
     }
 }

@@ -1,23 +1,56 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.raft.link.FollowerLink;
+import io.meshkit.raft.link.Links;
+import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis's sender of the log to one follower, without work that serves nobody. */
+/** Ratis's sender of the log to one follower, without work that serves nobody. It rests while a link stands in. */
 final class LeanAppender extends GrpcLogAppender {
-    LeanAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+    private final FollowerLink link;
+
+    LeanAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower, @Nullable Links links) {
         super(server, state, follower);
+        link = new FollowerLink(links, this);
+    }
+
+    FollowerLink link() {
+        return link;
+    }
+
+    /** Tells the follower the commit index; false if that may have to be repeated. */
+    boolean sendCommit() {
+        if (link.isInUse()) {
+            return link.sendCommit();
+        }
+        triggerHeartbeat();
+        return false;
+    }
+
+    @Override
+    public boolean hasAppendEntries() {
+        return !link.isInUse() && super.hasAppendEntries();
+    }
+
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        link.stop();
+        return super.stopAsync();
     }
 
     /** Ratis wakes every appender at each reply and each new commit index, and most of them find nothing to send. */
     @Override
     public void notifyLogAppender() {
-        if (!isRunning() || shouldSendAppendEntries()) {
+        if (link.isInUse()) {
+            link.sendEntries();
+        } else if (!isRunning() || shouldSendAppendEntries()) {
             super.notifyLogAppender();
         }
     }
@@ -32,7 +65,11 @@ final class LeanAppender extends GrpcLogAppender {
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
-        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat);
+        if (link.carries()) {
+            resetHeartbeatTrigger();
+            return null;
+        }
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || link.isInUse());
         return request == null ? null : request.toBuilder().clearCommitInfos().build();
     }
 }

@@ -20,6 +20,7 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.raft.Sweeper;
 import io.meshkit.raft.election.LeaderWatch;
 import io.meshkit.raft.election.PortProbe;
+import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreSnapshot;
@@ -36,6 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -58,6 +60,9 @@ public final class QuorumReplica implements RatisReplica {
     private final Sweeper sweeper;
     private final AtomicBoolean closed = new AtomicBoolean();
 
+    /** Thread: the sweeper's. */
+    private boolean hasSpreadAll;
+
     private QuorumReplica(ReplicaConfig config, ReplicaParts parts, ReplicaCore core, PortProbe probe)
             throws IOException {
         this.config = config;
@@ -67,7 +72,7 @@ public final class QuorumReplica implements RatisReplica {
         this.leadership = new RatisLeadership(division, core.spreader());
         this.admin = new RatisAdmin(core.server(), division, leadership);
         this.proposer = new Proposer(
-                new RatisEntryLog(division, core.proposed()),
+                new RatisEntryLog(division, core.proposed(), this::hurry),
                 config.limits(),
                 parts.wallClockMs(),
                 System::nanoTime,
@@ -75,14 +80,14 @@ public final class QuorumReplica implements RatisReplica {
         this.barrier = new ReadBarrier(
                 config.self(),
                 leadership,
-                parts.peers(),
+                this::termOf,
                 config.timeouts().readRound().toMillis(),
                 System::nanoTime,
                 core.executor());
         this.leaderWatch = config.earlyElection() ? watchLeader(probe) : null;
         LogHold hold = new LogHold(division, core.spreader(), config.snapshots().logEntriesHeldMax());
         core.stateMachine().attach(hold::coverable, this::membership);
-        core.standing().gate().attach(() -> RatisLeadership.voters(division.getRaftConf()));
+        core.standing().gate().attach(leadership::voters);
         LongConsumer greeter = core.standing().greeter(config.self(), parts.peers(), this::membership);
         core.stateMachine().onLeaderReady(() -> core.executor().execute(proposer::pump));
         SnapshotTrigger snapshots = new SnapshotTrigger(core.progress(), config.snapshots(), admin::createSnapshot);
@@ -90,8 +95,7 @@ public final class QuorumReplica implements RatisReplica {
         this.sweeper = new Sweeper(
                 "raft-sweeper-" + config.self(),
                 System::nanoTime,
-                // A follower that hears its leader has no commit index to spread, and no election to hasten.
-                () -> leadership.leader().filter(core.leaderStreams()::isOpen).isPresent(),
+                this::isCalm,
                 List.of(
                         proposer::sweep,
                         barrier::sweep,
@@ -102,8 +106,29 @@ public final class QuorumReplica implements RatisReplica {
                         core.progressWatch()::sweep,
                         now -> core.standing().sweep(this::membership, config.self()),
                         this::sweepLeaderWatch,
-                        now -> core.spreader().spread(division),
+                        now -> hasSpreadAll = core.spreader().spread(division),
                         now -> core.leaderSignal().observe(leadership.leader())));
+    }
+
+    /** A follower that hears its leader has no commit index to spread, and no election to hasten. */
+    private boolean isCalm() {
+        return hasSpreadAll
+                ? barrier.isIdle()
+                : leadership.leader().filter(core.leaderStreams()::isOpen).isPresent();
+    }
+
+    private void hurry() {
+        sweeper.hurry();
+    }
+
+    /** A link has no timeout for each question; the barrier ends a round that takes too long. */
+    private CompletableFuture<Long> termOf(NodeId member, long timeoutMs) {
+        Supplier<CompletableFuture<Long>> byGrpc = () -> parts.peers().currentTerm(member, timeoutMs);
+        return core.spreader()
+                .link(member)
+                .flatMap(FollowerLink::currentTerm)
+                .map(term -> term.exceptionallyCompose(ended -> byGrpc.get()))
+                .orElseGet(byGrpc);
     }
 
     private LeaderWatch watchLeader(PortProbe probe) {
@@ -221,7 +246,9 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public CompletableFuture<Long> readIndex(long deadlineMs) {
-        return barrier.readIndex(deadlineMs);
+        CompletableFuture<Long> index = barrier.readIndex(deadlineMs);
+        hurry();
+        return index;
     }
 
     @Override
@@ -274,7 +301,7 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public Membership membership() {
-        return RatisPeers.membership(division.getRaftConf());
+        return leadership.membership();
     }
 
     @Override
@@ -305,6 +332,7 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public void disconnect(NodeId member) {
+        core.spreader().link(member).ifPresent(FollowerLink::disconnect);
         core.server()
                 .getServerRpc()
                 .handleException(
@@ -322,6 +350,7 @@ public final class QuorumReplica implements RatisReplica {
         numbers.put("replica.proposals_queued", proposer.queued());
         numbers.put("replica.read_rounds", barrier.rounds());
         numbers.put("replica.early_elections", leaderWatch == null ? 0 : leaderWatch.elections());
+        numbers.put("replica.links", core.spreader().linksInUse());
         numbers.put("replica.troubled", trouble().isPresent() ? 1 : 0);
         numbers.put("replica.applied_index", core.progress().applied().index());
         numbers.put("replica.snapshot_index", core.progress().snapshot().index());

@@ -3,13 +3,16 @@ package io.meshkit.raft.ratis;
 import io.meshkit.raft.PeerStanding;
 import io.meshkit.raft.election.LeaderStreams;
 import io.meshkit.raft.identity.VoteGate;
+import io.meshkit.raft.link.Links;
+import io.meshkit.raft.link.Sender;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.util.EnumSet;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.apache.ratis.grpc.server.GrpcServices;
+import javax.net.ssl.SSLSession;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
@@ -22,19 +25,21 @@ import org.apache.ratis.thirdparty.io.grpc.ServerCallHandler;
 import org.apache.ratis.thirdparty.io.grpc.ServerInterceptor;
 import org.apache.ratis.thirdparty.io.grpc.Status;
 import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.grpc.stub.ServerCalls;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Guards the Raft port. It accepts only the members' protocol, and every message only while the sender's certificate
- * is accepted ({@link PeerGate}); limits the commit index to what an append proves ({@link CommitCeiling}); and sends
+ * is accepted ({@link PeerGate}); passes appends through {@link FollowerAppends}; and sends
  * no reply before the term and vote that it depends on are durable. Vote requests are refused while this member's
- * {@link VoteGate} is closed. It also notices when a leader's streams end ({@link LeaderStreams}).
+ * {@link VoteGate} is closed. It also notices when a leader's streams end ({@link LeaderStreams}). All this holds
+ * for gRPC and for links.
  *
  * <p>Ratis offers its client and admin services on the same port without authorization: any member's certificate would
  * be enough to write commands that the server never checked, or to change the membership. We call these services
  * in-process, so they are closed on the port.
  */
-final class RaftPort implements GrpcServices.Customizer {
+final class RaftPort {
     /** A vote request waits this long for the gate: the node-to-node port may open later than this one. */
     private static final long VOTE_WAIT_MS = 1_000;
 
@@ -66,12 +71,63 @@ final class RaftPort implements GrpcServices.Customizer {
      * One ping a minute, because firewalls drop idle connections: a candidate would otherwise ask for votes over a
      * dead connection, and wait.
      */
-    @Override
-    public NettyServerBuilder customize(NettyServerBuilder builder, EnumSet<GrpcServices.Type> types) {
-        return builder.keepAliveTime(1, TimeUnit.MINUTES).intercept(new Interceptor());
+    NettyServerBuilder guard(NettyServerBuilder port, FollowerAppends follower, @Nullable Links links) {
+        if (links != null) {
+            links.share(port, session -> new Guarded(session, follower));
+        }
+        return port.keepAliveTime(1, TimeUnit.MINUTES).intercept(new Interceptor(follower));
+    }
+
+    private final class Guarded implements Sender {
+        private final FollowerAppends follower;
+        private final @Nullable PeerGate gate;
+        private final LeaderStreams.Stream stream = streams.begin();
+
+        Guarded(@Nullable SSLSession session, FollowerAppends follower) {
+            this.follower = follower;
+            this.gate = standing == null ? null : PeerGate.of(standing, session).orElse(null);
+        }
+
+        Optional<String> objectionToCertificate() {
+            if (standing == null) {
+                return Optional.empty();
+            }
+            return gate == null ? Optional.of("a member shows a certificate") : gate.objection();
+        }
+
+        @Override
+        public Optional<String> objection() {
+            Optional<String> objection = objectionToCertificate();
+            return objection.isEmpty() && standing != null && !standing.passes()
+                    ? Optional.of("lost by an experiment")
+                    : objection;
+        }
+
+        @Override
+        public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
+            stream.carries(request);
+            appends.accept(request);
+            return follower.append(request);
+        }
+
+        @Override
+        public long currentTerm() throws IOException {
+            return follower.currentTerm();
+        }
+
+        @Override
+        public void ended() {
+            stream.ended();
+        }
     }
 
     private final class Interceptor implements ServerInterceptor {
+        private final FollowerAppends follower;
+
+        Interceptor(FollowerAppends follower) {
+            this.follower = follower;
+        }
+
         @Override
         public <ReqT, RespT> ServerCall.Listener<ReqT> interceptCall(
                 ServerCall<ReqT, RespT> call, Metadata headers, ServerCallHandler<ReqT, RespT> next) {
@@ -79,18 +135,25 @@ final class RaftPort implements GrpcServices.Customizer {
             if (!RaftServerProtocolServiceGrpc.SERVICE_NAME.equals(service)) {
                 return refused(call, "the Raft port serves the members' protocol only");
             }
-            PeerGate gate = null;
-            if (standing != null) {
-                gate = PeerGate.of(standing, call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION))
-                        .orElse(null);
-                Optional<String> objection =
-                        gate == null ? Optional.of("a member shows a certificate") : gate.objection();
-                if (objection.isPresent()) {
-                    return refused(call, objection.get());
-                }
+            Guarded sender = new Guarded(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION), follower);
+            Optional<String> objection = sender.objectionToCertificate();
+            if (objection.isPresent()) {
+                return refused(call, objection.get());
             }
+            boolean isAppends = call.getMethodDescriptor()
+                    .getFullMethodName()
+                    .equals(RaftServerProtocolServiceGrpc.getAppendEntriesMethod()
+                            .getFullMethodName());
+            ServerCallHandler<ReqT, RespT> handler = isAppends ? appendsOf(sender) : next;
             Replies<ReqT, RespT> replies = new Replies<>(call);
-            return new Requests<>(next.startCall(replies, headers), replies, gate, streams.begin());
+            return new Requests<>(handler.startCall(replies, headers), replies, sender);
+        }
+
+        @SuppressWarnings("unchecked") // The method's name tells its types.
+        private static <Q, R> ServerCallHandler<Q, R> appendsOf(Sender sender) {
+            return (ServerCallHandler<Q, R>)
+                    ServerCalls.<AppendEntriesRequestProto, AppendEntriesReplyProto>asyncBidiStreamingCall(
+                            replies -> new AppendStream(sender, replies));
         }
 
         private static <Q, R> ServerCall.Listener<Q> refused(ServerCall<Q, R> call, String why) {
@@ -101,36 +164,19 @@ final class RaftPort implements GrpcServices.Customizer {
 
     private final class Requests<Q> extends SimpleForwardingServerCallListener<Q> {
         private final Replies<Q, ?> replies;
-        private final @Nullable PeerGate gate;
-        private final LeaderStreams.Stream stream;
+        private final Sender sender;
 
-        Requests(
-                ServerCall.Listener<Q> listener,
-                Replies<Q, ?> replies,
-                @Nullable PeerGate gate,
-                LeaderStreams.Stream stream) {
+        Requests(ServerCall.Listener<Q> listener, Replies<Q, ?> replies, Sender sender) {
             super(listener);
             this.replies = replies;
-            this.gate = gate;
-            this.stream = stream;
+            this.sender = sender;
         }
 
         @Override
-        @SuppressWarnings("unchecked") // The message keeps its type.
         public void onMessage(Q message) {
-            Optional<String> objection = gate == null ? Optional.empty() : gate.objection();
+            Optional<String> objection = sender.objection();
             if (objection.isPresent()) {
                 replies.refuse(objection.get());
-                return;
-            }
-            if (standing != null && !standing.passes()) {
-                replies.refuse("lost by an experiment");
-                return;
-            }
-            if (message instanceof AppendEntriesRequestProto append) {
-                stream.carries(append);
-                appends.accept(append);
-                super.onMessage((Q) CommitCeiling.of(append));
             } else if (message instanceof RequestVoteRequestProto && !votes.awaitOpen(VOTE_WAIT_MS)) {
                 replies.refuse("this member has no vote now");
             } else {
@@ -140,19 +186,19 @@ final class RaftPort implements GrpcServices.Customizer {
 
         @Override
         public void onHalfClose() {
-            stream.ended();
+            sender.ended();
             super.onHalfClose();
         }
 
         @Override
         public void onCancel() {
-            stream.ended();
+            sender.ended();
             super.onCancel();
         }
 
         @Override
         public void onComplete() {
-            stream.ended();
+            sender.ended();
             super.onComplete();
         }
     }

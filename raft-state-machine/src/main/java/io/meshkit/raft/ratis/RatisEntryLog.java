@@ -40,14 +40,16 @@ final class RatisEntryLog implements EntryLog {
     private final RaftGroupId groupId;
     private final RaftPeerId peerId;
     private final ProposedEntries proposed;
+    private final Runnable afterAppend;
     private final AtomicLong callIds = new AtomicLong();
 
-    RatisEntryLog(RaftServer.Division division, ProposedEntries proposed) {
+    RatisEntryLog(RaftServer.Division division, ProposedEntries proposed, Runnable afterAppend) {
         this.division = division;
         this.protocol = (RaftClientAsynchronousProtocol) division;
         this.groupId = division.getMemberId().getGroupId();
         this.peerId = division.getMemberId().getPeerId();
         this.proposed = proposed;
+        this.afterAppend = afterAppend;
     }
 
     @Override
@@ -84,6 +86,7 @@ final class RatisEntryLog implements EntryLog {
         } catch (IOException | RuntimeException e) {
             failed(message, e);
         }
+        afterAppend.run();
         return message.outcomes();
     }
 

@@ -32,7 +32,7 @@ final class RatisFollower implements LeaderWatch.Self {
         DivisionInfo info = division.getInfo();
         // The term is read first: if a newer term begins meanwhile, the leader read next is another one or none.
         long term = info.getCurrentTerm();
-        List<Set<NodeId>> voters = RatisLeadership.voters(division.getRaftConf());
+        List<Set<NodeId>> voters = leadership.voters();
         NodeId id = new NodeId(division.getId().toString());
         @Nullable TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         return new LeaderWatch.View(
@@ -46,7 +46,7 @@ final class RatisFollower implements LeaderWatch.Self {
 
     @Override
     public Optional<Member> find(NodeId member) {
-        return RatisPeers.membership(division.getRaftConf()).find(member);
+        return leadership.membership().find(member);
     }
 
     /**

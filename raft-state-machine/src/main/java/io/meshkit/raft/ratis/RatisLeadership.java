@@ -3,9 +3,11 @@ package io.meshkit.raft.ratis;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Errors;
 import io.meshkit.raft.Leadership;
+import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -22,10 +24,39 @@ final class RatisLeadership implements Leadership.Source {
     private final RaftServer.Division division;
 
     private final CommitSpreader spreader;
+    private volatile Configured configured;
+
+    /** Kept until Ratis has another configuration, because every read and every sweep asks. */
+    private record Configured(RaftConfiguration source, Membership membership, List<Set<NodeId>> voters) {
+        Configured(RaftConfiguration source) {
+            this(source, RatisPeers.membership(source), votersOf(source));
+        }
+    }
 
     RatisLeadership(RaftServer.Division division, CommitSpreader spreader) {
         this.division = division;
         this.spreader = spreader;
+        this.configured = new Configured(division.getRaftConf());
+    }
+
+    Membership membership() {
+        return configured().membership();
+    }
+
+    /** The voters of the configuration and, during a change, also those of the previous one. */
+    List<Set<NodeId>> voters() {
+        return configured().voters();
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Ratis's own equality leaves out the addresses.
+    private Configured configured() {
+        RaftConfiguration now = division.getRaftConf();
+        Configured known = configured;
+        if (known.source() != now) {
+            known = new Configured(now);
+            configured = known;
+        }
+        return known;
     }
 
     /** The leader, if this member knows one. */
@@ -51,7 +82,7 @@ final class RatisLeadership implements Leadership.Source {
             throw Errors.noLeader("this node leads, but is not ready yet", leader());
         }
         long committedIndex = division.getRaftLog().getLastCommittedIndex();
-        List<Set<NodeId>> voters = voters(division.getRaftConf());
+        List<Set<NodeId>> voters = voters();
         if (!leadsIn(term)) {
             // It may have lost and regained leadership in between, so that the values belong to two terms.
             throw notLeading();
@@ -72,15 +103,14 @@ final class RatisLeadership implements Leadership.Source {
         return Errors.noLeader("this node does not lead", otherLeader());
     }
 
-    /** The voters of the configuration and, during a change, also those of the previous one. */
-    static List<Set<NodeId>> voters(RaftConfiguration configuration) {
+    private static List<Set<NodeId>> votersOf(RaftConfiguration configuration) {
         List<Set<NodeId>> voters = new ArrayList<>(2);
         voters.add(ids(configuration.getCurrentPeers()));
         Set<NodeId> former = ids(configuration.getPreviousPeers());
         if (!former.isEmpty()) {
             voters.add(former);
         }
-        return voters;
+        return List.copyOf(voters);
     }
 
     private static Set<NodeId> ids(@Nullable Collection<RaftPeer> peers) {
@@ -88,6 +118,6 @@ final class RatisLeadership implements Leadership.Source {
         if (peers != null) {
             peers.forEach(peer -> ids.add(new NodeId(peer.getId().toString())));
         }
-        return ids;
+        return Collections.unmodifiableSet(ids);
     }
 }

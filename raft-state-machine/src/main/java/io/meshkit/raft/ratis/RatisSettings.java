@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
-import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
@@ -46,14 +45,6 @@ final class RatisSettings {
                 : RaftGroup.valueOf(
                         groupId(config),
                         config.members().stream().map(RatisPeers::peer).toList());
-    }
-
-    static Parameters parameters(ReplicaConfig config, RaftPort port, CommitSpreader spreader) {
-        Parameters parameters = new Parameters();
-        ReplicaRpcType.setSpreader(parameters, spreader);
-        config.tls().ifPresent(tls -> GrpcConfigKeys.TLS.setConf(parameters, mutualTls(tls)));
-        GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
-        return parameters;
     }
 
     static RaftProperties properties(ReplicaConfig config) {
@@ -106,6 +97,8 @@ final class RatisSettings {
         // one, which looks like damage to acknowledged entries (LogFiles). This slows only members that are catching
         // up.
         RaftServerConfigKeys.Log.setForceSyncNum(properties, 1);
+        // FollowerAppends orders them.
+        RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         // The other policy may drop acknowledged entries silently.
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         // By default Ratis waits up to 5 s before it contacts a member again that was down, and would notice its
@@ -142,7 +135,7 @@ final class RatisSettings {
         GrpcConfigKeys.Server.setLeaderOutstandingAppendsMax(properties, 64);
     }
 
-    private static GrpcTlsConfig mutualTls(RaftTls tls) {
+    static GrpcTlsConfig mutualTls(RaftTls tls) {
         GrpcTlsConfig.Builder builder = GrpcTlsConfig.newBuilder().setName("raft");
         if (tls.live().isPresent()) {
             builder.setKeyManager(tls.live().get().keys());

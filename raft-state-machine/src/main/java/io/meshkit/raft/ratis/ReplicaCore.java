@@ -117,13 +117,15 @@ record ReplicaCore(
         ProgressWatch progressWatch = new ProgressWatch(progress, installer::isFetching, parts.fatal()::restart);
         RaftPort port = new RaftPort(guard, votes, leaderStreams, progressWatch::heard, standing(config));
         CommitSpreader spreader = new CommitSpreader();
+        RaftTransport transport = new RaftTransport(config, port, guard, spreader, executor);
+        opened.push(transport);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RatisSettings.peerId(config.self()))
                 .setGroup(RatisSettings.group(config.withJoining(config.joining() || data.isReturning())))
                 .setStateMachine(stateMachine)
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setProperties(properties)
-                .setParameters(RatisSettings.parameters(config, port, spreader))
+                .setParameters(ReplicaRpcType.parameters(transport))
                 .build();
         opened.push(() -> {
             stateMachine.closing();

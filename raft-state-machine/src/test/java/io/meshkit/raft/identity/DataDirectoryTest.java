@@ -152,7 +152,8 @@ class DataDirectoryTest {
                 Optional.empty(),
                 RaftTimeouts.defaults(),
                 new RaftLimits(1000, 4, 2000, 2, 10, 5000, 4 << 20, 0),
-                SnapshotPolicy.defaults());
+                SnapshotPolicy.defaults(),
+                true);
     }
 
     private Map<String, String> contents() throws IOException {

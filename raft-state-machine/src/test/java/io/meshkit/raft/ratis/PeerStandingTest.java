@@ -32,6 +32,7 @@ class PeerStandingTest {
         quorum.startAll();
         quorum.put("a");
         quorum.requireSameState();
+        quorum.awaitLinks(2);
     }
 
     @AfterEach

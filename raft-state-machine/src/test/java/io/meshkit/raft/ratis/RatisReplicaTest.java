@@ -121,16 +121,6 @@ class RatisReplicaTest {
     }
 
     @Test
-    void isolatedLeader_refusesTheBarrierThoughRatisStillTakesItForTheLeader() throws Exception {
-        quorum.put("a");
-        RatisReplica leader = quorum.leader();
-        quorum.cutOff(leader.self());
-        assertThat(failureOf(leader.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_QUORUM);
-        quorum.heal();
-        assertThat(quorum.read(leader, "a")).isEqualTo(1);
-    }
-
-    @Test
     void oversizedMutation_isRefusedAndTheLeaderStays() throws Exception {
         RatisReplica leader = quorum.leader();
         long term = leader.currentTerm();

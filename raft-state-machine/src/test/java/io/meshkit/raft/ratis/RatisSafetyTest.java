@@ -12,8 +12,6 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.TestState;
-import io.meshkit.raft.election.LeaderStreams;
-import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -23,12 +21,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.client.RaftClient;
 import org.apache.ratis.client.RaftClientConfigKeys;
+import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
+import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.retry.RetryPolicies;
 import org.apache.ratis.util.TimeDuration;
@@ -109,18 +108,13 @@ class RatisSafetyTest {
             ReplicaConfig config = quorum.config(only.self());
             RaftProperties properties = new RaftProperties();
             RaftClientConfigKeys.Rpc.setRequestTimeout(properties, TimeDuration.valueOf(30, TimeUnit.SECONDS));
+            Parameters parameters = new Parameters();
+            GrpcConfigKeys.TLS.setConf(
+                    parameters, RatisSettings.mutualTls(config.tls().orElseThrow()));
             try (RaftClient client = RaftClient.newBuilder()
                     .setRaftGroup(RatisSettings.group(config))
                     .setProperties(properties)
-                    .setParameters(RatisSettings.parameters(
-                            config,
-                            new RaftPort(
-                                    new TermVoteGuard(DurableFiles::sync, quorum::fatal),
-                                    new VoteGate(only.self(), false, System::nanoTime),
-                                    new LeaderStreams(),
-                                    append -> {},
-                                    Optional.empty()),
-                            new CommitSpreader()))
+                    .setParameters(parameters)
                     .setRetryPolicy(RetryPolicies.noRetry())
                     .build()) {
                 assertThatThrownBy(() -> client.io().send(Message.valueOf("write")))

@@ -238,7 +238,7 @@ public final class TestQuorum implements AutoCloseable {
         leader.changeMembers(from, to.apply(from)).get(2 * DEADLINE_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** From now on the member answers no question of {@link PeerRpc}, and gets no answer. */
+    /** From now on the member answers no question of {@link PeerRpc}, and gets no answer. Links still work. */
     void cutOff(NodeId node) {
         cutOff.add(node);
     }
@@ -264,6 +264,10 @@ public final class TestQuorum implements AutoCloseable {
             return found.size() == 1;
         });
         return found.getFirst();
+    }
+
+    void awaitLinks(long count) {
+        await(count + " links", () -> leader().metrics().get("replica.links").longValue() == count);
     }
 
     RatisReplica follower() {

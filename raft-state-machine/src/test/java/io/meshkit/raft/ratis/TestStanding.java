@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /** One member's view of whose certificates hold; the test decides. */
 final class TestStanding implements PeerStanding {
@@ -15,6 +16,14 @@ final class TestStanding implements PeerStanding {
 
     /** How often it was asked beyond the version. */
     final AtomicLong asked = new AtomicLong();
+
+    /** What happens to each message. */
+    volatile BooleanSupplier passage = () -> true;
+
+    @Override
+    public boolean passes() {
+        return passage.getAsBoolean();
+    }
 
     void out(NodeId node) {
         out.add("CN=" + node);

@@ -48,7 +48,8 @@ final class TestTrust extends X509ExtendedTrustManager {
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
             throws CertificateException {
-        throw new CertificateException("no engine");
+        trust.checkServerTrusted(chain, authType, socket);
+        check(chain);
     }
 
     @Override

@@ -51,6 +51,10 @@ final class RaftSettings {
                     true,
                     "Stand for election at once, without the timeout, when the leader's process is gone and a majority"
                             + " says so."),
+            toggle(
+                    "raft.links",
+                    true,
+                    "Reach members that are up to date without gRPC, on the same port. Off: slower, and only TLS on that port."),
             number(
                     "raft.request-timeout-ms",
                     "ms",
@@ -132,6 +136,7 @@ final class RaftSettings {
     static ServerConfig.Raft of(Effective values, List<String> problems) {
         return new ServerConfig.Raft(
                 values.on("raft.early-election"),
+                values.on("raft.links"),
                 timeouts(values, problems),
                 new RaftLimits(
                         (int) values.number("limits.request-bytes-max"),

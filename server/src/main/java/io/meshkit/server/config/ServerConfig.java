@@ -121,7 +121,8 @@ public record ServerConfig(
      */
     public record Policy(boolean live, PolicyDocument document) {}
 
-    public record Raft(boolean earlyElection, RaftTimeouts timeouts, RaftLimits limits, SnapshotPolicy snapshots) {}
+    public record Raft(
+            boolean earlyElection, boolean links, RaftTimeouts timeouts, RaftLimits limits, SnapshotPolicy snapshots) {}
 
     public record Leases(
             long suspectGraceMs, long checkpointIntervalMs, int guardPercent, int guardCountMin, long guardWindowMs) {}

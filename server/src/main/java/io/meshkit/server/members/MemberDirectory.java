@@ -53,9 +53,12 @@ public final class MemberDirectory {
     }
 
     public Optional<Member> find(NodeId id) {
-        Optional<Member> member =
-                members().stream().filter(known -> known.id().equals(id)).findFirst();
-        return member.isPresent() ? member : Optional.ofNullable(told.get(id)).or(() -> configured(id));
+        for (Member member : members()) {
+            if (member.id().equals(id)) {
+                return Optional.of(member);
+            }
+        }
+        return Optional.ofNullable(told.get(id)).or(() -> configured(id));
     }
 
     private Optional<Member> configured(NodeId id) {

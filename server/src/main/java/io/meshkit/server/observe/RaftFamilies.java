@@ -31,6 +31,8 @@ final class RaftFamilies {
                             "meshkit_raft_early_elections_total",
                             "Elections that the node has started because the leader's process was gone.")
                     .ofRatis("replica.early_elections"),
+            gauge("meshkit_raft_links", "Followers that the leader reaches by a link; the others it reaches by gRPC.")
+                    .ofRatis("replica.links"),
             gauge("meshkit_raft_proposals_queued", "Commands that wait for a place in a log entry.")
                     .ofRatis("replica.proposals_queued"),
             counter(

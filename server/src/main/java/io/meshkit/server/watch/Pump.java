@@ -22,6 +22,9 @@ final class Pump {
     /** The longest sleep without a signal, and so the longest delay of a bookmark. */
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** The same without watchers. */
+    private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
     /** A rest is this many times as long as the pass before it, up to {@link #REST_MAX_NANOS}. */
     private static final long REST_PER_PASS = 4;
 
@@ -82,7 +85,7 @@ final class Pump {
     private void run() {
         while (!hub.isClosed()) {
             if (!signalled.getAndSet(false)) {
-                LockSupport.parkNanos(IDLE_NANOS);
+                LockSupport.parkNanos(watchers.isEmpty() ? UNUSED_NANOS : IDLE_NANOS);
                 signalled.set(false);
             }
             try {

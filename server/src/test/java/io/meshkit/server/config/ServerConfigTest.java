@@ -38,7 +38,7 @@ class ServerConfigTest {
         assertThat(config.raft())
                 .as("what the replica itself takes for the default")
                 .isEqualTo(new ServerConfig.Raft(
-                        true, RaftTimeouts.defaults(), RaftLimits.defaults(), SnapshotPolicy.defaults()));
+                        true, true, RaftTimeouts.defaults(), RaftLimits.defaults(), SnapshotPolicy.defaults()));
         assertThat(config.storage())
                 .isEqualTo(new ServerConfig.Storage(RocksDbOptions.defaults(), 32L << 20, 512L << 20, 1_000));
         assertThat(config.log()).isEqualTo(new ServerConfig.Log("info", directory.resolve("log"), 64L << 20, 8));

@@ -1,0 +1,46 @@
+package io.meshkit.raft.link;
+
+import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandler;
+import org.apache.ratis.thirdparty.io.netty.handler.codec.LengthFieldBasedFrameDecoder;
+
+/** The messages of a link: four bytes of length, one of kind, and the body. A reply has the kind of its request. */
+final class Frames {
+    /** Sent once, before TLS. Neither TLS nor HTTP/2 begins with it. Another format needs another value. */
+    static final byte PREFACE = 'L';
+
+    /** Ratis's append or heartbeat, and its reply. */
+    static final byte APPEND = 1;
+
+    /** A heartbeat that is sent for its commit index, and gets no reply. */
+    static final byte COMMIT = 2;
+
+    /** No body; the reply has the follower's term in eight bytes. */
+    static final byte TERM = 3;
+
+    private Frames() {}
+
+    static ChannelHandler decoder(int bytesMax) {
+        return new LengthFieldBasedFrameDecoder(bytesMax, 0, Integer.BYTES, 0, Integer.BYTES);
+    }
+
+    /** A frame whose body is still to be written. */
+    static ByteBuf begin(Channel channel, byte kind, int bodyBytes) {
+        return channel.alloc()
+                .ioBuffer(Integer.BYTES + 1 + bodyBytes)
+                .writeInt(1 + bodyBytes)
+                .writeByte(kind);
+    }
+
+    static void send(Channel channel, byte kind, MessageLite message) {
+        byte[] body = message.toByteArray();
+        send(channel, begin(channel, kind, body.length).writeBytes(body));
+    }
+
+    /** A failure reaches the channel's handlers. */
+    static void send(Channel channel, ByteBuf frame) {
+        var unused = channel.writeAndFlush(frame, channel.voidPromise());
+    }
+}

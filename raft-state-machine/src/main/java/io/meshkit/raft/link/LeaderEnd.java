@@ -1,0 +1,193 @@
+package io.meshkit.raft.link;
+
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.OptionalLong;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
+import org.apache.ratis.grpc.metrics.GrpcServerMetrics;
+import org.apache.ratis.metrics.Timekeeper;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBuf;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufUtil;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The leader's end of one link. One append is under way at a time; entries that come meanwhile share the next.
+ *
+ * <p>Thread: any number; the work is done on the links'.
+ */
+final class LeaderEnd extends LinkEnd {
+    private final Channel channel;
+    private final LogAppender appender;
+    private final LinkFeed feed;
+    private final GrpcServerMetrics metrics;
+    private final String follower;
+    private final Queue<CompletableFuture<Long>> termsAsked = new ArrayDeque<>();
+    private volatile @Nullable Awaited awaited;
+    private volatile long commitTold = RaftLog.INVALID_LOG_INDEX;
+    private volatile boolean answered;
+    private volatile boolean closed;
+
+    private record Awaited(long sentNanos, Timekeeper.Context timer) {}
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    LeaderEnd(Channel channel, LogAppender appender, GrpcServerMetrics metrics) {
+        this.channel = channel;
+        this.appender = appender;
+        this.feed = new LinkFeed(appender);
+        this.metrics = metrics;
+        this.follower = appender.getFollowerId().toString();
+    }
+
+    /** Turns false on the links' thread, so never while a reply is being counted. */
+    boolean isOpen() {
+        return channel.isOpen();
+    }
+
+    private boolean hasEnded() {
+        return closed || !channel.isOpen();
+    }
+
+    /** Only a reply shows that the other end is the member that was meant. */
+    boolean wasAnswered() {
+        return answered;
+    }
+
+    /** How long the append under way has waited; empty if there is none. */
+    OptionalLong waitedNanos() {
+        Awaited append = awaited;
+        return append == null ? OptionalLong.empty() : OptionalLong.of(System.nanoTime() - append.sentNanos());
+    }
+
+    void sendEntries() {
+        if (hasEntriesToSend()) {
+            later(this::sendEntriesNow);
+        }
+    }
+
+    void sendHeartbeat() {
+        later(() -> send(Frames.APPEND));
+    }
+
+    /** False if an append is under way, so that nothing is sent. */
+    boolean sendCommit() {
+        if (awaited != null) {
+            return false;
+        }
+        if (commitTold < feed.committed()) {
+            later(() -> send(Frames.COMMIT));
+        }
+        return true;
+    }
+
+    /** The follower's term, read after this call; fails when the link ends. */
+    CompletableFuture<Long> currentTerm() {
+        CompletableFuture<Long> term = new CompletableFuture<>();
+        later(() -> {
+            termsAsked.add(term);
+            if (!hasEnded()) {
+                Frames.send(channel, Frames.begin(channel, Frames.TERM, 0));
+            } else {
+                failTermsAsked();
+            }
+        });
+        return term;
+    }
+
+    /** From now on nothing is sent, and no reply counts. */
+    void close() {
+        closed = true;
+        later(() -> {
+            failTermsAsked();
+            var unused = channel.close();
+        });
+    }
+
+    private boolean hasEntriesToSend() {
+        return awaited == null && feed.hasEntries();
+    }
+
+    private void sendEntriesNow() throws IOException {
+        if (hasEntriesToSend()) {
+            send(Frames.APPEND);
+        }
+    }
+
+    /** @param kindIfEmpty of the frame, if there are no entries to send */
+    private void send(byte kindIfEmpty) throws IOException {
+        if (awaited != null || hasEnded()) {
+            return;
+        }
+        AppendEntriesRequestProto request = feed.next();
+        boolean heartbeat = request.getEntriesCount() == 0;
+        byte kind = heartbeat ? kindIfEmpty : Frames.APPEND;
+        if (kind == Frames.APPEND) {
+            awaited = new Awaited(
+                    System.nanoTime(),
+                    metrics.getGrpcLogAppenderLatencyTimer(follower, heartbeat).time());
+            metrics.onRequestCreate(heartbeat);
+        }
+        commitTold = request.getLeaderCommit();
+        Frames.send(channel, kind, request);
+    }
+
+    @Override
+    void read(ChannelHandlerContext context, byte kind, ByteBuf body) throws IOException {
+        Awaited append = awaited;
+        if (hasEnded()) {
+            return;
+        }
+        if (kind == Frames.TERM) {
+            long term = body.readLong();
+            termsAsked.remove().complete(term);
+        } else if (kind == Frames.APPEND && append != null) {
+            AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(ByteBufUtil.getBytes(body));
+            feed.replied(reply);
+            answered = true;
+            awaited = null;
+            append.timer().stop();
+            metrics.onRequestSuccess(follower, reply.getIsHearbeat());
+            sendEntriesNow();
+        } else {
+            throw new IOException("a reply of kind " + kind + " to no request");
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        failTermsAsked();
+        // Ratis's appender takes over, and learns at once what the follower has objected to.
+        appender.triggerHeartbeat();
+    }
+
+    private void failTermsAsked() {
+        while (!termsAsked.isEmpty()) {
+            termsAsked.remove().completeExceptionally(new IOException("the link to " + follower + " has ended"));
+        }
+    }
+
+    private void later(Step step) {
+        try {
+            channel.eventLoop().execute(() -> {
+                try {
+                    step.run();
+                } catch (IOException | RuntimeException e) {
+                    channel.pipeline().fireExceptionCaught(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The replica has stopped, and has closed the channel.
+            closed = true;
+        }
+    }
+}

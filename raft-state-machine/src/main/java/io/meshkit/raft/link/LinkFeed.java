@@ -1,0 +1,104 @@
+package io.meshkit.raft.link;
+
+import java.io.IOException;
+import java.util.List;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a link sends to a follower, and what Ratis learns from the replies. Ratis is told only of acknowledged entries, so its
+ * appender can take over at any moment. Each exception here asks for that. Thread: the links'.
+ */
+final class LinkFeed {
+    /** An append takes no further entry beyond this size. */
+    static final int BATCH_BYTES = 1 << 20;
+
+    /** Older entries may have to be read from the disk, for which the other links would wait. */
+    private static final int LAG_ENTRIES_MAX = 64;
+
+    private final LogAppender appender;
+    private final FollowerInfo follower;
+    private final RaftLog log;
+    private final AppendEntriesRequestProto header;
+
+    LinkFeed(LogAppender appender) {
+        this.appender = appender;
+        this.follower = appender.getFollower();
+        this.log = appender.getRaftLog();
+        this.header = appender.getLeaderState().newAppendEntriesRequestProto(follower, List.of(), null, 0).toBuilder()
+                .clearCommitInfos()
+                .build();
+    }
+
+    /** Whether the follower has acknowledged all that it was sent, and lacks little. */
+    static boolean isUpToDate(LogAppender appender) {
+        FollowerInfo follower = appender.getFollower();
+        return follower.getMatchIndex() >= 0
+                && follower.getNextIndex() == follower.getMatchIndex() + 1
+                && lag(appender) <= LAG_ENTRIES_MAX
+                && !appender.getLeaderState().isFollowerBootstrapping(follower);
+    }
+
+    private static long lag(LogAppender appender) {
+        return appender.getRaftLog().getNextIndex() - appender.getFollower().getMatchIndex() - 1;
+    }
+
+    /** Thread: any. */
+    boolean hasEntries() {
+        return lag(appender) > 0;
+    }
+
+    /** Thread: any. */
+    long committed() {
+        return log.getLastCommittedIndex();
+    }
+
+    /** The entries that the follower lacks; a heartbeat if there are none. */
+    AppendEntriesRequestProto next() throws IOException {
+        long index = follower.getMatchIndex() + 1;
+        long end = log.getNextIndex();
+        @Nullable TermIndex previous = appender.getPrevious(index);
+        if (previous == null || end - index > LAG_ENTRIES_MAX) {
+            throw new IOException("the follower is too far behind");
+        }
+        AppendEntriesRequestProto.Builder request = header.toBuilder().setPreviousLog(previous.toProto());
+        for (int bytes = 0; index < end && bytes < BATCH_BYTES; index++) {
+            @Nullable LogEntryProto entry = log.get(index);
+            if (entry == null) {
+                throw new IOException("the log no longer has entry " + index);
+            }
+            request.addEntries(entry);
+            bytes += entry.getSerializedSize();
+        }
+        request.setLeaderCommit(Math.min(committed(), index - 1));
+        // Checked last: in a later term the log may be another leader's.
+        if (!appender.isRunning() || appender.getServer().getInfo().getCurrentTerm() != header.getLeaderTerm()) {
+            throw new IOException("this member no longer leads");
+        }
+        return request.build();
+    }
+
+    void replied(AppendEntriesReplyProto reply) throws IOException {
+        if (!reply.getServerReply()
+                .getReplyId()
+                .equals(header.getServerRequest().getReplyId())) {
+            throw new IOException("another member has answered for " + follower.getId());
+        }
+        if (reply.getResult() != AppendEntriesReplyProto.AppendResult.SUCCESS) {
+            throw new IOException("the follower has answered " + reply.getResult());
+        }
+        if (follower.updateMatchIndex(reply.getMatchIndex())) {
+            follower.updateNextIndex(reply.getMatchIndex() + 1);
+            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+        }
+        follower.updateLastRpcResponseTime();
+        follower.updateCommitIndex(reply.getFollowerCommit());
+        follower.getErrorState().updateErrorCount(false);
+    }
+}

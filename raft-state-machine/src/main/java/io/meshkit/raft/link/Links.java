@@ -1,0 +1,122 @@
+package io.meshkit.raft.link;
+
+import io.meshkit.raft.ReplicaConfig;
+import java.net.InetSocketAddress;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSession;
+import org.apache.ratis.thirdparty.io.grpc.netty.NettyServerBuilder;
+import org.apache.ratis.thirdparty.io.netty.bootstrap.Bootstrap;
+import org.apache.ratis.thirdparty.io.netty.buffer.Unpooled;
+import org.apache.ratis.thirdparty.io.netty.channel.Channel;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelFuture;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelInboundHandlerAdapter;
+import org.apache.ratis.thirdparty.io.netty.channel.ChannelOption;
+import org.apache.ratis.thirdparty.io.netty.channel.EventLoopGroup;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslHandler;
+import org.apache.ratis.thirdparty.io.netty.handler.timeout.ReadTimeoutHandler;
+import org.apache.ratis.thirdparty.io.netty.util.concurrent.Future;
+import org.apache.ratis.util.NetUtils;
+import org.apache.ratis.util.NettyUtils;
+
+/**
+ * Opens and accepts the links of one member, with the TLS of its Raft port. They share a thread that is not gRPC's, because
+ * an append may wait for Ratis's locks. Thread: any number.
+ */
+public final class Links implements AutoCloseable {
+    private final EventLoopGroup group;
+    private final SslContext serverTls;
+    private final SslContext clientTls;
+    private final Executor executor;
+    private final int frameBytesMax;
+    private final long silentMsMax;
+
+    /** @param executor looks up names */
+    public Links(ReplicaConfig config, SslContext serverTls, SslContext clientTls, Executor executor) {
+        // Epoll where there is one, as gRPC chooses: its channels move here.
+        this.group = NettyUtils.newEventLoopGroup("raft-links-" + config.self(), 1, true);
+        this.serverTls = serverTls;
+        this.clientTls = clientTls;
+        this.executor = executor;
+        this.frameBytesMax = config.limits().logEntryBytesMax() + 2 * LinkFeed.BATCH_BYTES;
+        this.silentMsMax = config.timeouts()
+                .electionMax()
+                .plus(config.timeouts().request())
+                .toMillis();
+    }
+
+    /** Lets the port accept links beside gRPC. */
+    public void share(NettyServerBuilder port, Function<SSLSession, Sender> senders) {
+        port.protocolNegotiator(new LinkNegotiator(serverTls, (channel, read) -> accept(channel, read, senders)));
+    }
+
+    private void accept(Channel channel, byte[] read, Function<SSLSession, Sender> senders) {
+        var unused = group.register(channel).addListener(registered -> {
+            if (registered.isSuccess()) {
+                SslHandler tls = serverTls.newHandler(channel.alloc());
+                serve(
+                        channel,
+                        tls,
+                        new FollowerEnd(() -> senders.apply(tls.engine().getSession())));
+                channel.pipeline().fireChannelRead(Unpooled.wrappedBuffer(read)).fireChannelReadComplete();
+                channel.config().setAutoRead(true);
+            }
+        });
+    }
+
+    /** Completes after the TLS handshake. */
+    CompletableFuture<LeaderEnd> connect(String address, Function<Channel, LeaderEnd> ends) {
+        return CompletableFuture.supplyAsync(() -> NetUtils.createSocketAddr(address), executor)
+                .thenCompose(target -> outcome(new Bootstrap()
+                                .group(group)
+                                .channel(NettyUtils.getSocketChannelClass(group))
+                                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) silentMsMax)
+                                .handler(new ChannelInboundHandlerAdapter())
+                                .connect(target))
+                        .thenComposeAsync(channel -> shakeHands(channel, target, ends.apply(channel)), group));
+    }
+
+    private CompletableFuture<LeaderEnd> shakeHands(Channel channel, InetSocketAddress target, LeaderEnd end) {
+        Frames.send(channel, Unpooled.wrappedBuffer(new byte[] {Frames.PREFACE}));
+        SslHandler tls = clientTls.newHandler(channel.alloc(), target.getHostString(), target.getPort());
+        SSLParameters checksHost = tls.engine().getSSLParameters();
+        checksHost.setEndpointIdentificationAlgorithm("HTTPS");
+        tls.engine().setSSLParameters(checksHost);
+        serve(channel, tls, end);
+        return outcome(tls.handshakeFuture(), end);
+    }
+
+    private void serve(Channel channel, SslHandler tls, LinkEnd end) {
+        channel.pipeline()
+                .addLast(
+                        tls,
+                        new ReadTimeoutHandler(silentMsMax, TimeUnit.MILLISECONDS),
+                        Frames.decoder(frameBytesMax),
+                        end);
+    }
+
+    private static CompletableFuture<Channel> outcome(ChannelFuture step) {
+        return outcome(step, step.channel());
+    }
+
+    private static <T> CompletableFuture<T> outcome(Future<?> step, T value) {
+        CompletableFuture<T> outcome = new CompletableFuture<>();
+        var unused = step.addListener(done -> {
+            if (done.isSuccess()) {
+                outcome.complete(value);
+            } else {
+                outcome.completeExceptionally(done.cause());
+            }
+        });
+        return outcome;
+    }
+
+    @Override
+    public void close() {
+        var unused = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    }
+}

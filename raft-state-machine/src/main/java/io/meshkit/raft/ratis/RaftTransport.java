@@ -1,0 +1,73 @@
+package io.meshkit.raft.ratis;
+
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.link.Links;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.apache.ratis.conf.Parameters;
+import org.apache.ratis.grpc.GrpcFactory;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.grpc.server.GrpcServicesImpl;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.OpenSslSessionContext;
+import org.apache.ratis.thirdparty.io.netty.handler.ssl.SslContext;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Ratis's gRPC transport for one replica, with these changes: the port is guarded, appenders are lean ones that use links, and TLS
+ * sessions are not resumed, because a resumed session would skip the check of the certificate.
+ */
+final class RaftTransport extends GrpcFactory implements AutoCloseable {
+    private final GrpcServicesImpl.Builder services = GrpcServicesImpl.newBuilder();
+    private final RaftPort port;
+    private final CommitSpreader spreader;
+    private final Function<RaftServer, FollowerAppends> appends;
+    private @Nullable Links links;
+
+    RaftTransport(
+            ReplicaConfig config, RaftPort port, TermVoteGuard guard, CommitSpreader spreader, Executor executor) {
+        super(new Parameters());
+        this.port = port;
+        this.spreader = spreader;
+        this.appends = server -> new FollowerAppends(server, RatisSettings.groupId(config), guard, executor);
+        if (config.tls().isPresent()) {
+            GrpcTlsConfig tls = RatisSettings.mutualTls(config.tls().get());
+            SslContext server = unresumed(GrpcUtil.buildSslContextForServer(tls));
+            SslContext client = unresumed(GrpcUtil.buildSslContextForClient(tls));
+            services.setServerSslContextForServer(server).setServerSslContextForClient(client);
+            links = config.links() ? new Links(config, server, client, executor) : null;
+        }
+    }
+
+    private static SslContext unresumed(SslContext context) {
+        ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
+        return context;
+    }
+
+    @Override
+    public GrpcServices newRaftServerRpc(RaftServer server) {
+        FollowerAppends follower = appends.apply(server);
+        return services.setServer(server)
+                .setCustomizer((builder, types) -> port.guard(builder, follower, links))
+                .build();
+    }
+
+    @Override
+    public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
+        LeanAppender appender = new LeanAppender(server, state, follower, links);
+        spreader.add(appender);
+        return appender;
+    }
+
+    @Override
+    public void close() {
+        if (links != null) {
+            links.close();
+        }
+    }
+}

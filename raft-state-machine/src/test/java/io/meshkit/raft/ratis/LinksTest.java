@@ -1,0 +1,123 @@
+package io.meshkit.raft.ratis;
+
+import static io.meshkit.raft.Failures.failureOf;
+import static io.meshkit.raft.ratis.TestQuorum.DEADLINE_MS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RatisReplica;
+import io.meshkit.raft.SnapshotPolicy;
+import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Links between members in one JVM: real Ratis, TLS and disks. */
+class LinksTest {
+    @TempDir
+    Path root;
+
+    private TestQuorum quorum;
+
+    @BeforeEach
+    void prepare() throws Exception {
+        quorum = new TestQuorum(root, 3, SnapshotPolicy.defaults());
+        for (int member = 1; member <= 3; member++) {
+            quorum.standings.put(TestQuorum.node(member), new TestStanding());
+        }
+    }
+
+    @AfterEach
+    void stop() {
+        quorum.close();
+        assertThat(quorum.fatals).isEmpty();
+    }
+
+    private RatisReplica startLinked() throws Exception {
+        quorum.startAll();
+        quorum.awaitLinks(2);
+        quorum.put("a");
+        quorum.requireSameState();
+        return quorum.leader();
+    }
+
+    private static boolean isOnLink() {
+        return Thread.currentThread().getName().startsWith("raft-links-");
+    }
+
+    private void passWhen(BooleanSupplier passage) {
+        quorum.standings.values().forEach(standing -> standing.passage = passage);
+    }
+
+    @Test
+    void writesAndReads_needNothingButTheLinks() throws Exception {
+        RatisReplica leader = startLinked();
+        passWhen(LinksTest::isOnLink);
+        quorum.cutOff(leader.self());
+        quorum.put("b");
+        quorum.put("large".repeat(200_000));
+        assertThat(quorum.read(quorum.follower(), "b")).isEqualTo(1);
+        quorum.requireSameState();
+    }
+
+    @Test
+    void isolatedLeader_refusesTheBarrierThoughRatisStillTakesItForTheLeader() throws Exception {
+        RatisReplica leader = startLinked();
+        passWhen(() -> !isOnLink());
+        quorum.cutOff(leader.self());
+        assertThat(failureOf(leader.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_QUORUM);
+        quorum.heal();
+        assertThat(quorum.read(leader, "a")).isEqualTo(1);
+    }
+
+    @Test
+    void linksThatHang_giveWayToGrpc_andTheirLateAppendsChangeNothing() throws Exception {
+        startLinked();
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        passWhen(() -> !isOnLink() || released.join());
+        try {
+            quorum.put("b");
+            quorum.put("c");
+            quorum.awaitLinks(0);
+        } finally {
+            released.complete(true);
+        }
+        quorum.awaitLinks(2);
+        quorum.put("d");
+        quorum.requireSameState();
+        assertThat(quorum.read(quorum.follower(), "b")).isEqualTo(1);
+    }
+
+    @Test
+    void memberThatAcceptsNoLink_getsAllByGrpc_andCanLead() throws Exception {
+        RatisReplica first = quorum.start(TestQuorum.node(1));
+        quorum.start(TestQuorum.node(2));
+        RatisReplica older = quorum.start(quorum.config(TestQuorum.node(3)).withLinks(false));
+        quorum.handOver(first);
+        quorum.awaitLinks(1);
+        quorum.put("a");
+        quorum.requireSameState();
+        quorum.handOver(older);
+        quorum.put("b");
+        quorum.requireSameState();
+        assertThat(older.metrics()).containsEntry("replica.links", 0L);
+    }
+
+    @Test
+    void followerThatWasAway_catchesUp_andGetsALinkAgain() throws Exception {
+        startLinked();
+        NodeId away = quorum.follower().self();
+        quorum.stop(away);
+        for (int i = 0; i < 100; i++) {
+            quorum.put("k" + i);
+        }
+        quorum.awaitLinks(1);
+        quorum.start(away);
+        quorum.awaitLinks(2);
+        quorum.requireSameState();
+    }
+}
