@@ -21,6 +21,7 @@ import io.meshkit.v1.WatchPeersRequest;
 import io.meshkit.v1.WatchResponse;
 import io.meshkit.v1.WatchServiceGrpc;
 import io.meshkit.v1.WatchStart;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -65,6 +67,18 @@ class WatchTest extends WatchedNodes {
         assertThat(feed.awaitStreams(1).get(0).node()).isNotSameAs(serving);
         serving.start();
         assertThat(log.told()).containsExactly("OPENED@0", "SYNCED@0", "CHANGE@1", "CHANGE@2");
+    }
+
+    @Test
+    void watch_nodeWithAnUntrustedCertificate_isPassedOver(@TempDir Path other) throws Exception {
+        try (FakeNode untrusted = new FakeNode("node-2", TestTls.create(other))) {
+            client(node("node-1"), untrusted).watch(PEERS, log);
+            log.await("SYNCED@0");
+            feed.cut();
+            feed.put("a", "gateway");
+            log.await("CHANGE@1");
+            assertThat(untrusted.requests()).isEmpty();
+        }
     }
 
     @Test

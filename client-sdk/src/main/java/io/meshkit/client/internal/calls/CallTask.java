@@ -287,7 +287,7 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         ResponseInfo info = info(node, route, encoding);
         boolean onward = itinerary.leadsOn(node, failure)
                 && LeaseSplit.ofPrimary(LeaseSplit.ids(request), detail).isEmpty();
-        if (!settings.retries() || !(onward || mayRepeat(failure))) {
+        if (!settings.retries() || !(onward || mayRepeat(failure) || itinerary.mayTrustAnother(node, failure))) {
             giveUp(failure, info);
             return;
         }

@@ -2,6 +2,8 @@ package io.meshkit.client.internal.calls;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
+import java.util.HashSet;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The way of one call or watch through the regions. Its attempts use it one after another; any thread may ask where it is. */
@@ -13,6 +15,7 @@ public final class Itinerary {
     private final Regions regions;
     private final Reach reach;
     private final @Nullable String node;
+    private final Set<NodeChannel> untrusted = new HashSet<>();
     private volatile NodeRouter router;
     private volatile boolean redirected;
     private int redirects;
@@ -65,6 +68,7 @@ public final class Itinerary {
 
     /** @param lasting it is a watch that stays open */
     public void accepted(NodeChannel by, boolean lasting) {
+        untrusted.clear();
         if (reach != Reach.HOME) {
             regions.acceptedBy(router);
         }
@@ -97,6 +101,18 @@ public final class Itinerary {
             context.scout().troubled();
         }
         return false;
+    }
+
+    /**
+     * Whether TLS has failed, and may work with another node. One node's certificate must not fail a call; with a wrong CA it
+     * ends when all have failed, or a majority has and the others are away.
+     */
+    public boolean mayTrustAnother(NodeChannel at, Failures.Failure failure) {
+        if (failure.connected() || failure.code() != ErrorCode.UNAUTHENTICATED || node() != null) {
+            return false;
+        }
+        int nodes = router.nodes().size();
+        return untrusted.add(at) ? untrusted.size() < nodes : 2 * untrusted.size() <= nodes;
     }
 
     /** After {@link #leadsOn}: none on the way to another region, which takes a greater epoch each time. */

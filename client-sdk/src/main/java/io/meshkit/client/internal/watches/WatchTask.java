@@ -323,7 +323,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         context.ended(new CallReport(method.getBareMethodName(), connection.info(attempts), null, detail));
         RegistryException cause = new RegistryException(detail);
         ResyncReason reason = resync(failure);
-        if (reason == null && !onward && isFinal(failure)) {
+        if (reason == null && !onward && isFinal(connection.node(), failure)) {
             return cause;
         }
         tell(() -> listener.onDisconnected(cause));
@@ -362,9 +362,12 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
                 : null;
     }
 
-    private boolean isFinal(Failure failure) {
+    private boolean isFinal(NodeChannel node, Failure failure) {
         if (failure == credentialMissing) {
             return !everOpened;
+        }
+        if (itinerary.mayTrustAnother(node, failure)) {
+            return false;
         }
         return switch (failure.code()) {
             case COMPACTED -> failure.fromNode() && !settings.resync();
