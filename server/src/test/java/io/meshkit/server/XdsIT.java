@@ -179,6 +179,29 @@ class XdsIT {
     }
 
     @Test
+    void clusterThatIsGone_staysWithAClientOfGrpcWhileItAsksForIt() throws Exception {
+        put(orders().addSubsets(ServiceSubset.newBuilder()
+                .setName("v1")
+                .setMeshVersion("v1")
+                .setWeight(1)));
+        status();
+        ads.want("listener", "orders").accept("listener");
+        ads.want("routes", "orders").accept("routes");
+        ads.want("cluster", "orders/v1").accept("cluster");
+        ads.want("endpoints", "orders/v1").accept("endpoints");
+
+        client.services().delete("orders", NONE);
+
+        ads.accept("routes");
+        assertThat(ads.want("cluster", "orders/v1", "orders").accept("cluster").holds())
+                .containsOnlyKeys("orders/v1", "orders");
+        assertThat(ads.want("endpoints", "orders/v1", "orders")
+                        .accept("endpoints")
+                        .ports("orders/v1"))
+                .isEqualTo("{0=[1]}");
+    }
+
+    @Test
     void record_takesThePlaceOfItsRole_untilItIsDeleted() throws Exception {
         ads.want("endpoints", "orders").accept("endpoints");
 

@@ -121,8 +121,12 @@ final class XdsStream implements StreamObserver<byte[]> {
         Subscription clusters = subscription(ResourceType.CLUSTER);
         Subscription routes = subscription(ResourceType.ROUTES);
         boolean settled = routes.isSettled();
-        send(ResourceType.CLUSTER, of, settled);
-        send(ResourceType.ENDPOINTS, of, settled);
+        // gRPC, which alone has listeners, accepts routes before it uses them. It drops a cluster itself when no call
+        // needs it.
+        boolean dropsThemItself = !clusters.wantsAllClusters()
+                && !subscription(ResourceType.LISTENER).held().isEmpty();
+        send(ResourceType.CLUSTER, of, settled && !dropsThemItself);
+        send(ResourceType.ENDPOINTS, of, settled && !dropsThemItself);
         send(ResourceType.LISTENER, of, true);
         // gRPC learns of clusters from the routes, so only Envoy's can wait.
         if (!clusters.wantsAllClusters()
