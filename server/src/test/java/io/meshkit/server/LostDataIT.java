@@ -62,7 +62,12 @@ class LostDataIT {
                                     .distinct()
                                     .count()
                             == 1);
-            assertThat(quorum.statusOf(lost).getTrouble()).isEmpty();
+            // It serves reads a moment before it has its vote again.
+            await(
+                    "its vote",
+                    () -> quorum.status(lost)
+                            .filter(status -> status.getTrouble().isEmpty())
+                            .isPresent());
         }
     }
 
