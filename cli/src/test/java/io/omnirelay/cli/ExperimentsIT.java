@@ -8,6 +8,9 @@ import io.meshkit.client.MeshKitClient;
 import io.omnirelay.cli.report.Inbox;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,6 +132,12 @@ class ExperimentsIT {
         process.onExit().join();
     }
 
+    private static String page(String address) throws Exception {
+        try (InputStream in = URI.create("http://" + address).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
+    }
+
     @Test
     @Order(1)
     void shippedProbes_passWithTheRightsOfAReader() throws Exception {
@@ -156,9 +165,20 @@ class ExperimentsIT {
             String probes = "notify: " + inbox.yaml()
                     + "\nprobes: [{name: tls, kind: transport, interval: 500ms, params: {node: node-2, transport: http2}}]";
             Path file = Files.writeString(directory.resolve("probes.yaml"), probes);
-            spawn("probe run --config", file.toString(), "--data", path("agent"), "--context", path("reader"));
+            String address = "127.0.0.1:" + (BASE_PORT + 9);
+            spawn(
+                    "probe run --listen " + address + " --config",
+                    file.toString(),
+                    "--data",
+                    path("agent"),
+                    "--context",
+                    path("reader"));
             ok(experiment("certificate --target node-2 --for 10m --tolerance 30s --no-wait"));
             assertThat(inbox.mails.take()).contains("tls is failing");
+            assertThat(page(address + "/omnirelay/control/probes"))
+                    .contains("\"tls\"")
+                    .containsIgnoringCase("failing");
+            assertThat(page(address + "/metrics")).contains("# TYPE meshkit_probe_", "probe=\"tls\"");
 
             Files.writeString(file, "probes: [{kind: nothing}]");
             ok("mesh experiments stop");

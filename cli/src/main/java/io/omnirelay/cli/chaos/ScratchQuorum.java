@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -14,12 +15,17 @@ import java.util.stream.Stream;
 final class ScratchQuorum implements AutoCloseable {
     private final Path directory;
     private final Path logs;
+    private final Process afterKill;
     private final Thread atExit = new Thread(this::remove, "scratch-quorum");
 
     ScratchQuorum(Path logs) throws IOException {
         this.logs = Files.createDirectories(logs);
         // Its keys do not belong among the artifacts.
         this.directory = Files.createTempDirectory("meshkit-chaos-");
+        // Its input ends when this process does, also by kill -9, which runs no hook.
+        ProcessBuilder down = command("down");
+        down.command().addAll(0, List.of("sh", "-c", "read line; exec \"$@\"", "sh"));
+        this.afterKill = down.start();
         Runtime.getRuntime().addShutdownHook(atExit);
     }
 
@@ -38,24 +44,29 @@ final class ScratchQuorum implements AutoCloseable {
     }
 
     private int quorum(String... arguments) throws IOException {
+        return command(arguments).start().onExit().join().exitValue();
+    }
+
+    private ProcessBuilder command(String... arguments) {
         List<String> all = Stream.concat(Stream.of("quorum", "--data=" + data()), Stream.of(arguments))
                 .toList();
         List<String> flags = Stream.concat(
                         Installation.COMMAND_LINE_FLAGS.stream(),
                         Installation.ofProcess().home().map(home -> "-Domnirelay.home=" + home).stream())
                 .toList();
-        ProcessBuilder command = new ProcessBuilder(
-                        Installation.ofProcess().command(Installation.COMMAND_LINE, all, flags, "", Map.of()))
+        ProcessBuilder command = new ProcessBuilder(new ArrayList<>(
+                        Installation.ofProcess().command(Installation.COMMAND_LINE, all, flags, "", Map.of())))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                 .redirectError(ProcessBuilder.Redirect.appendTo(
                         logs.resolve("errors.txt").toFile()));
         // Or it would become the user's default quorum.
         command.environment()
                 .put("OMNIRELAY_STATE_DIR", directory.resolve("state").toString());
-        return command.start().onExit().join().exitValue();
+        return command;
     }
 
     private void remove() {
+        afterKill.destroyForcibly();
         try {
             quorum("down");
             try (Stream<Path> files = Files.walk(directory)) {
