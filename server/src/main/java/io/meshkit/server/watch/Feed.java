@@ -56,16 +56,27 @@ final class Feed {
         bytes += held.bytes();
         long most = bytesMax.getAsLong();
         while (order.size() > revisionsMax || (bytes > most && order.size() > 1)) {
-            Held oldest = order.removeFirst();
-            bytes -= oldest.bytes();
-            int slot = slot(oldest.item().revision());
-            if (ring[slot] == oldest.item()) {
-                ring[slot] = null;
-            }
+            dropOldest();
         }
         // Before the newest revision moves on: whoever sees the revision must also see its topics.
         touched.touch(item);
         newest = item.revision();
+    }
+
+    /** Drops all but so many of the newest revisions. */
+    synchronized void trim(int revisions) {
+        while (order.size() > revisions) {
+            dropOldest();
+        }
+    }
+
+    private void dropOldest() {
+        Held oldest = order.removeFirst();
+        bytes -= oldest.bytes();
+        int slot = slot(oldest.item().revision());
+        if (ring[slot] == oldest.item()) {
+            ring[slot] = null;
+        }
     }
 
     /**

@@ -29,6 +29,12 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
     private static final int PUMPS = 2;
 
+    /**
+     * What a node without watchers keeps for those that come from a failed one. Under load a full feed is most of what
+     * survives a collection, and is copied each time.
+     */
+    static final int UNWATCHED_REVISIONS = 256;
+
     private final Supplier<WatchLimits> limits;
     private final WatchMetrics metrics;
     private final Feed feed;
@@ -67,6 +73,9 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     public void applied(long index, Applied applied) {
         if (!applied.entries().isEmpty()) {
             feed.add(applied.entries(), applied.entryBytes());
+            if (watchers.get() == 0) {
+                feed.trim(UNWATCHED_REVISIONS);
+            }
             pumps.forEach(Pump::entryApplied);
         }
     }

@@ -94,6 +94,27 @@ class WatchHubTest {
     }
 
     @Test
+    void withoutWatchers_fewRevisionsAreKept_andNoneIsMissed() {
+        node.close();
+        node = new WatchFixture(new WatchLimits(3, 4096, 1 << 24, 2, Duration.ofHours(1)));
+        int changes = WatchHub.UNWATCHED_REVISIONS + 50;
+        for (int i = 0; i < changes; i++) {
+            node.register("before-" + i, "worker");
+        }
+        assertThat(node.hub.feed().size()).isEqualTo(WatchHub.UNWATCHED_REVISIONS);
+
+        WatchHub.Ticket place = node.hub.admit();
+        RecordingSink sink = node.watch(fromRevision(1));
+        await(() -> sink.reached() == changes);
+        node.register("after", "worker");
+        await(() -> sink.reached() == changes + 1);
+
+        assertThat(sink.revisions()).isEqualTo(revisions(1, changes + 1));
+        assertThat(node.hub.feed().size()).isEqualTo(WatchHub.UNWATCHED_REVISIONS + 1);
+        place.close();
+    }
+
+    @Test
     void initialState_thenChanges_inOneOrder() {
         node.register("a", "gateway");
         node.register("b", "worker");
