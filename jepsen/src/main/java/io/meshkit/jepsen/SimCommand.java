@@ -53,7 +53,7 @@ final class SimCommand {
 
     private static int soak(long seed, long schedules, int steps, Path file, PrintStream out) throws IOException {
         long begun = System.nanoTime();
-        Soak soak = new Soak();
+        Soak soak = new Soak(Runtime.getRuntime().availableProcessors());
         Optional<Soak.Failure> failure = soak.run(seed, schedules, steps);
         double seconds = (System.nanoTime() - begun) / NANOS_PER_SECOND;
         soak.seen().forEach((name, count) -> out.println(name + ": " + count));

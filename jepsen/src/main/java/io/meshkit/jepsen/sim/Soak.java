@@ -1,11 +1,24 @@
 package io.meshkit.jepsen.sim;
 
 import io.meshkit.jepsen.checker.DeltaDebugging;
+import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
-/** Runs many random schedules, until one fails. Thread: one. */
+/**
+ * Runs many random schedules, until one fails. Several run at a time, but count in their order, so the outcome does not depend
+ * on the number of threads. Thread: one.
+ */
 public final class Soak {
+    /** So that no thread is idle while the oldest schedule takes long. */
+    private static final int AHEAD_PER_THREAD = 8;
+
+    private final int threads;
+
     /** Counts of what the schedules reached, by name, so that a lack of failures is not mistaken for proof. */
     private final TreeMap<String, Long> seen = new TreeMap<>();
 
@@ -15,6 +28,10 @@ public final class Soak {
      * @param number of the schedule in the soak, from 0
      */
     public record Failure(long number, Schedule schedule, Schedule minimal, String failure) {}
+
+    public Soak(int threads) {
+        this.threads = threads;
+    }
 
     /** What the schedules have reached so far, with counts by name. */
     public TreeMap<String, Long> seen() {
@@ -27,16 +44,25 @@ public final class Soak {
     }
 
     Optional<Failure> run(long seed, long schedules, int steps, Simulation.Members members) {
-        for (long number = 0; number < schedules; number++) {
-            Schedule schedule = Schedules.random(seed + number, steps);
-            SimResult result = Simulation.run(schedule, members);
-            count(result);
-            if (result.failure().isPresent()) {
-                return Optional.of(new Failure(
-                        number,
-                        schedule,
-                        minimal(schedule, members),
-                        result.failure().get()));
+        Queue<CompletableFuture<SimResult>> ahead = new ArrayDeque<>();
+        try (ExecutorService pool = Executors.newFixedThreadPool(threads)) {
+            for (long number = 0; number < schedules; number++) {
+                while (ahead.size() < threads * AHEAD_PER_THREAD && number + ahead.size() < schedules) {
+                    long next = seed + number + ahead.size();
+                    ahead.add(CompletableFuture.supplyAsync(
+                            () -> Simulation.run(Schedules.random(next, steps), members), pool));
+                }
+                SimResult result = ahead.remove().join();
+                count(result);
+                if (result.failure().isPresent()) {
+                    ahead.forEach(later -> later.cancel(false));
+                    Schedule schedule = Schedules.random(seed + number, steps);
+                    return Optional.of(new Failure(
+                            number,
+                            schedule,
+                            minimal(schedule, members),
+                            result.failure().get()));
+                }
             }
         }
         return Optional.empty();

@@ -28,7 +28,7 @@ class BugZooTest {
     @EnumSource(Bug.class)
     void bug_isCaughtAndItsScheduleIsShort(Bug bug) {
         long begun = System.nanoTime();
-        Optional<Soak.Failure> caught = new Soak().run(SEED, SCHEDULES_MAX, STEPS, bug.members());
+        Optional<Soak.Failure> caught = new Soak(1).run(SEED, SCHEDULES_MAX, STEPS, bug.members());
         long ms = (System.nanoTime() - begun) / 1_000_000;
 
         assertThat(caught).as("%s within %d schedules", bug, SCHEDULES_MAX).isPresent();
