@@ -77,7 +77,7 @@ final class Judge {
         return object.getAsJsonObject().get(member).getAsString();
     }
 
-    /** @param load how long it lasted; what follows are the final reads, after a pause */
+    /** @param load how long it lasted, unless a fault ended later; what follows are the final reads, after a pause */
     void measure(History history, Duration load) {
         List<Event> events = history.events();
         List<Operation> all = history.operations();
@@ -86,7 +86,10 @@ final class Judge {
             return;
         }
         long begin = events.get(all.getFirst().call()).timeNanos();
-        long end = begin + load.toNanos();
+        long end = events.stream()
+                .filter(event -> event.process().equals("nemesis"))
+                .mapToLong(Event::timeNanos)
+                .reduce(begin + load.toNanos(), Math::max);
         List<Operation> ofLoad = all.stream()
                 .filter(each -> events.get(each.call()).timeNanos() <= end)
                 .toList();

@@ -87,6 +87,24 @@ class ChaosCommandTest {
     }
 
     @Test
+    void objectives_holdUntilTheLastFaultHasEnded_howeverLate() {
+        Judge judge = new Judge(Scenario.newBuilder()
+                .setId("a")
+                .setObjectives(ScenarioObjectives.newBuilder().setOutageMax(Durations.fromSeconds(15)))
+                .build());
+
+        judge.measure(
+                new History(List.of(
+                        new Event(0, 0, "1", EventType.INVOKE, "read", "k", null),
+                        new Event(1, 1_000_000_000L, "1", EventType.OK, "read", "k", null),
+                        new Event(2, 30_000_000_000L, "nemesis", EventType.INFO, "stop-member", null, null))),
+                Duration.ofSeconds(10));
+
+        assertThat(judge.result(directory).getReasonsList())
+                .containsExactly("the longest outage was 29s, more than 15s");
+    }
+
+    @Test
     void report_gates_compares_andNotifies() throws Exception {
         assertThat(run("chaos", "report", file("0/r.yaml", "results: [{id: a, verdict: skipped}]"))
                         .exitCode())

@@ -9,9 +9,10 @@ import java.util.Set;
 /**
  * The faults of a run and their times, as data.
  *
- * @param steps in order of time, not overlapping
+ * @param steps   in order of time, not overlapping
+ * @param patient whether each step waits until the quorum has recovered from the one before, and moves all later ones
  */
-public record Schedule(List<Step> steps) {
+public record Schedule(List<Step> steps, boolean patient) {
     /**
      * @param nemesis name of the fault
      * @param atMs    after the start of the load
@@ -53,7 +54,7 @@ public record Schedule(List<Step> steps) {
                         + " s: allow more time, or less between faults");
             }
         }
-        return new Schedule(steps);
+        return new Schedule(steps, false);
     }
 
     /** Each nemesis once, in that order and for as long as is given, with a quiet period before each. */
@@ -64,11 +65,11 @@ public record Schedule(List<Step> steps) {
             steps.add(new Step(nemeses.get(i), at, lastMs.get(i)));
             at += lastMs.get(i) + quietMs;
         }
-        return new Schedule(steps);
+        return new Schedule(steps, true);
     }
 
     public Schedule only(Set<String> nemeses) {
         return new Schedule(
-                steps.stream().filter(step -> nemeses.contains(step.nemesis())).toList());
+                steps.stream().filter(step -> nemeses.contains(step.nemesis())).toList(), patient);
     }
 }

@@ -30,16 +30,23 @@ final class Faults implements AutoCloseable {
     /** A load that waits for an unfinished fault lasts at most this many times as long as planned. */
     static final int LOAD_TIMES_MAX = 5;
 
+    /** Waits, for a bounded time, until every member serves. */
+    interface Recuperation {
+        void await() throws InterruptedException;
+    }
+
     private final Schedule schedule;
     private final Duration load;
     private final Map<String, Nemesis> nemeses;
     private final Arena arena;
+    private final Recuperation recuperation;
     private final HistoryWriter history;
     private final PrintStream out;
     private final List<Fault> done = new ArrayList<>();
     private @Nullable Thread thread;
     private volatile @Nullable Exception failure;
     private volatile boolean stopped;
+    private volatile boolean stepsLeft;
     private volatile long startNanos;
 
     /** @param load duration of the load */
@@ -48,12 +55,14 @@ final class Faults implements AutoCloseable {
             Duration load,
             Map<String, Nemesis> nemeses,
             Arena arena,
+            Recuperation recuperation,
             HistoryWriter history,
             PrintStream out) {
         this.schedule = schedule;
         this.load = load;
         this.nemeses = nemeses;
         this.arena = arena;
+        this.recuperation = recuperation;
         this.history = history;
         this.out = out;
     }
@@ -61,16 +70,13 @@ final class Faults implements AutoCloseable {
     /** Starts the schedule. */
     void start() {
         startNanos = System.nanoTime();
+        stepsLeft = schedule.patient();
         thread = Thread.ofPlatform().name("nemesis").start(() -> {
             try {
-                for (Step step : schedule.steps()) {
-                    sleepUntil(step.atMs());
-                    if (stopped) {
-                        return;
-                    }
-                    if (hasTime(step)) {
-                        perform(step);
-                    }
+                if (schedule.patient()) {
+                    performPatiently();
+                } else {
+                    performOnTime();
                 }
                 while (!stopped && areUnfinished()) {
                     performUnfinished();
@@ -83,17 +89,44 @@ final class Faults implements AutoCloseable {
         });
     }
 
+    private void performOnTime() throws IOException, InterruptedException {
+        for (Step step : schedule.steps()) {
+            sleepUntil(step.atMs());
+            if (stopped) {
+                return;
+            }
+            if (hasTime(step)) {
+                perform(step);
+            }
+        }
+    }
+
+    /** A fault that came while a node still starts would hurt a majority. */
+    private void performPatiently() throws IOException, InterruptedException {
+        long lateMs = 0;
+        for (Step step : schedule.steps()) {
+            sleepUntil(step.atMs() + lateMs);
+            if (stopped) {
+                return;
+            }
+            perform(new Step(step.nemesis(), step.atMs() + lateMs, step.forMs()));
+            recuperation.await();
+            lateMs = elapsedMs() - step.atMs() - step.forMs();
+        }
+        stepsLeft = false;
+    }
+
     /** Whether a fault must continue, so that the load must last longer than planned, up to a limit. Thread: any. */
     boolean areUnfinished() {
         return failure == null
-                && nemeses.values().stream().anyMatch(Nemesis::isUnfinished)
+                && (stepsLeft || nemeses.values().stream().anyMatch(Nemesis::isUnfinished))
                 && System.nanoTime() - startNanos < load.toNanos() * LOAD_TIMES_MAX;
     }
 
     private void performUnfinished() throws IOException, InterruptedException {
         for (Map.Entry<String, Nemesis> each : nemeses.entrySet()) {
             if (!stopped && each.getValue().isUnfinished()) {
-                perform(new Step(each.getKey(), (long) (seconds() * 1000), 0));
+                perform(new Step(each.getKey(), elapsedMs(), 0));
             }
         }
     }
@@ -134,6 +167,10 @@ final class Faults implements AutoCloseable {
 
     static String shown(Fault fault) {
         return fault.hasShown() ? "shown by " + fault.evidence() : "NOT SHOWN: " + fault.evidence();
+    }
+
+    private long elapsedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
 
     private double seconds() {

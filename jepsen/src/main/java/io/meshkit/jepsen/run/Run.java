@@ -41,6 +41,7 @@ import java.util.stream.IntStream;
 /** One run, inside the sandbox: start, warm-up, load and faults, recovery, final reads, verdict. */
 final class Run {
     private static final Duration START_LIMIT = Duration.ofSeconds(240);
+    private static final Duration RECUPERATION_LIMIT = Duration.ofSeconds(60);
     /** Delayed operations may still run after the load, for the load's time divided by this. */
     private static final int LATE_SHARE = 3;
 
@@ -80,7 +81,7 @@ final class Run {
                 new Plan(
                         options.threads(),
                         options.nodes(),
-                        (long) (options.rate() * options.timeLimitSeconds() * timesLonger()),
+                        (long) (options.rate() * options.timeLimitSeconds() * timesLonger(schedule)),
                         new Random(seeds.nextLong())));
         Files.createDirectories(options.out());
         Path recorded = options.out().resolve(Report.HISTORY);
@@ -144,8 +145,10 @@ final class Run {
     }
 
     /** By which factor the load may be longer than planned. */
-    private int timesLonger() {
-        return nemeses.values().stream().anyMatch(Nemesis::isUnfinished) ? Faults.LOAD_TIMES_MAX : 1;
+    private int timesLonger(Schedule schedule) {
+        return schedule.patient() || nemeses.values().stream().anyMatch(Nemesis::isUnfinished)
+                ? Faults.LOAD_TIMES_MAX
+                : 1;
     }
 
     private void start(Cluster cluster, Arena arena) throws IOException, InterruptedException {
@@ -186,7 +189,9 @@ final class Run {
                 Thread.currentThread().interrupt();
             }
         });
-        try (Faults faults = new Faults(schedule, Duration.ofNanos(limitNanos), nemeses, arena, history, out)) {
+        Faults.Recuperation recuperation = () -> arena.cluster().awaitReady(RECUPERATION_LIMIT);
+        try (Faults faults =
+                new Faults(schedule, Duration.ofNanos(limitNanos), nemeses, arena, recuperation, history, out)) {
             faults.start();
             pacer.goOnWhile(faults::areUnfinished);
             load.run(pacer);
