@@ -35,6 +35,11 @@ record BitFlipNemesis() implements Nemesis {
     }
 
     @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
     public Injection inject(Arena arena) throws IOException, InterruptedException {
         Node node = arena.victim();
         Path backup = node.directory().resolve("data-before-bitflip");

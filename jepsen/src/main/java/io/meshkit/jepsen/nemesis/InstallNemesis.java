@@ -73,6 +73,11 @@ record InstallNemesis() implements Nemesis {
         return Set.of();
     }
 
+    @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
     /** Without load, no log entries are dropped. */
     @Override
     public Duration needsLoad() {

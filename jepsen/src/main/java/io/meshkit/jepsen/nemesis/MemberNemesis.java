@@ -41,6 +41,11 @@ final class MemberNemesis implements Nemesis {
     }
 
     @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
     public boolean isHealedLast() {
         return true;
     }

@@ -20,6 +20,11 @@ public interface Nemesis {
         return false;
     }
 
+    /** Whether its effects last long or reach far, so that the matrix lets no other fault share its run. */
+    default boolean needsOwnRun() {
+        return false;
+    }
+
     /** Called before the first start of the nodes. */
     default void prepare(Arena arena) throws IOException, InterruptedException {}
 

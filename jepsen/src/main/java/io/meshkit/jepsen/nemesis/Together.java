@@ -32,6 +32,11 @@ record Together(List<Nemesis> all) implements Nemesis {
     }
 
     @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
     public boolean needsOwners() {
         return all.stream().anyMatch(Nemesis::needsOwners);
     }

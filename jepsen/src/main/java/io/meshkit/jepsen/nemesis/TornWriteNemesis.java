@@ -33,6 +33,11 @@ record TornWriteNemesis() implements Nemesis {
     }
 
     @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
     public void prepare(Arena arena) {
         arena.disks().wantTearing();
     }

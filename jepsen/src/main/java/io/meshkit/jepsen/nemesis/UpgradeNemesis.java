@@ -43,6 +43,11 @@ final class UpgradeNemesis implements Nemesis {
     }
 
     @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
     public Injection inject(Arena arena) throws IOException, InterruptedException {
         Cluster cluster = arena.cluster();
         if (!cluster.isReady(cluster.awaitReady(READY_LIMIT))) {

@@ -34,6 +34,11 @@ record WipeNemesis() implements Nemesis {
     }
 
     @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
     public Injection inject(Arena arena) throws IOException, InterruptedException {
         Node node = arena.victim();
         if (!arena.cluster().isReady(arena.cluster().awaitReady(OTHERS_LIMIT))) {

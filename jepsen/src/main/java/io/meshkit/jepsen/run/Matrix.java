@@ -24,16 +24,22 @@ final class Matrix {
     /** How the pairs were run. */
     enum Manner {
         /** Each pair in a run of its own. */
-        APART("each pair in a run of its own"),
+        APART(
+                "each pair in a run of its own",
+                "each workload alone, up to %d faults in turn in one run; a cell counts the operations of its run"),
         /** All workloads together against one fault. */
         TOGETHER(
                 "one run per fault, in which all workloads share the rate at the same time; a cell is the verdict of its"
-                        + " own workload's checkers and of what concerns the whole run");
+                        + " own workload's checkers and of what concerns the whole run",
+                "all workloads at the same time, up to %d faults in turn in one run; a cell counts the operations of"
+                        + " its workload in that run");
 
         private final String words;
+        private final String shared;
 
-        Manner(String words) {
+        Manner(String words, String shared) {
             this.words = words;
+            this.shared = shared;
         }
     }
 
@@ -56,14 +62,22 @@ final class Matrix {
         }
     }
 
-    Matrix(List<String> workloads, List<String> nemeses, Manner manner, int timeLimitSeconds, double rate, long seed) {
+    Matrix(
+            List<String> workloads,
+            List<String> nemeses,
+            Manner manner,
+            int faultsPerRun,
+            int timeLimitSeconds,
+            double rate,
+            long seed) {
         this.workloads = List.copyOf(workloads);
         this.nemeses = List.copyOf(nemeses);
         this.caption = String.format(
                 Locale.ROOT,
-                "%s; %d s of load per run, %.0f operations/s offered in all, seed %d",
-                capital(manner.words),
+                "%s; %d s of load per %s, %.0f operations/s offered in all, seed %d",
+                capital(faultsPerRun == 1 ? manner.words : String.format(Locale.ROOT, manner.shared, faultsPerRun)),
                 timeLimitSeconds,
+                faultsPerRun == 1 ? "run" : "fault",
                 rate,
                 seed);
     }
@@ -94,6 +108,19 @@ final class Matrix {
         }
         try {
             JsonObject json = JsonParser.parseString(Files.readString(test)).getAsJsonObject();
+            List<JsonObject> skips = named(json, "skipped", "what", nemesis);
+            if (!skips.isEmpty()) {
+                return new Cell(
+                        workload,
+                        nemesis,
+                        "skipped",
+                        0,
+                        0,
+                        skips.getFirst().get("why").getAsString());
+            }
+            List<JsonObject> faults = named(json, "faults", "name", nemesis);
+            boolean hasShown = !faults.isEmpty()
+                    && faults.stream().allMatch(each -> each.get("hasShown").getAsBoolean());
             JsonObject operations = operations(json, workload);
             long all = 0;
             for (String type : operations.keySet()) {
@@ -102,13 +129,23 @@ final class Matrix {
             return new Cell(
                     workload,
                     nemesis,
-                    verdict(json, workload),
+                    verdict(json, workload, hasShown),
                     operations.get("ok").getAsLong(),
                     all,
-                    reason(json, workload));
+                    reason(json, workload, hasShown ? List.of() : List.of(nemesis + " did not show")));
         } catch (JsonParseException | IllegalStateException e) {
             return new Cell(workload, nemesis, "unknown", 0, 0, test + " is torn");
         }
+    }
+
+    /** The elements of a list that are about this fault; the run may have had others. */
+    private static List<JsonObject> named(JsonObject json, String list, String member, String nemesis) {
+        return !json.has(list)
+                ? List.of()
+                : json.getAsJsonArray(list).asList().stream()
+                        .map(JsonElement::getAsJsonObject)
+                        .filter(each -> each.get(member).getAsString().equals(nemesis))
+                        .toList();
     }
 
     /** The operation counts of that workload only, if there are several. */
@@ -126,7 +163,7 @@ final class Matrix {
     }
 
     /** The run's verdict, unless only other workloads' checkers are the reason for it. */
-    private static String verdict(JsonObject json, String workload) {
+    private static String verdict(JsonObject json, String workload, boolean hasShown) {
         boolean isMixed = json.getAsJsonArray("judgements").asList().stream()
                 .anyMatch(each -> each.getAsJsonObject().has("workload")
                         && !each.getAsJsonObject().get("workload").getAsString().isEmpty());
@@ -142,15 +179,13 @@ final class Matrix {
                 isJudged |= judgement.get("workload").getAsString().equals(workload);
             }
         }
-        boolean allShown = json.getAsJsonArray("faults").asList().stream()
-                .allMatch(each -> each.getAsJsonObject().get("hasShown").getAsBoolean());
         if (verdicts.contains("invalid")) {
             return "invalid";
         }
-        return isJudged && allShown && !verdicts.contains("unknown") ? "valid" : "unknown";
+        return isJudged && hasShown && !verdicts.contains("unknown") ? "valid" : "unknown";
     }
 
-    private static String reason(JsonObject json, String workload) {
+    private static String reason(JsonObject json, String workload, List<String> ofFault) {
         List<String> reasons = new ArrayList<>();
         for (JsonElement each : json.getAsJsonArray("judgements")) {
             JsonObject judgement = each.getAsJsonObject();
@@ -160,11 +195,7 @@ final class Matrix {
                         + judgement.get("reason").getAsString());
             }
         }
-        for (JsonElement each : json.getAsJsonArray("faults")) {
-            if (!each.getAsJsonObject().get("hasShown").getAsBoolean()) {
-                reasons.add(each.getAsJsonObject().get("name").getAsString() + " did not show");
-            }
-        }
+        reasons.addAll(ofFault);
         return String.join("; ", reasons);
     }
 

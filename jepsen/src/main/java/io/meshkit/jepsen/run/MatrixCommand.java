@@ -35,6 +35,9 @@ import picocli.CommandLine.Spec;
 public final class MatrixCommand implements Callable<Integer> {
     private static final int USAGE_WIDTH = 100;
 
+    /** The names of more would not fit into that of a directory. */
+    private static final int FAULTS_PER_RUN_MAX = 8;
+
     @Spec
     CommandSpec spec;
 
@@ -51,7 +54,7 @@ public final class MatrixCommand implements Callable<Integer> {
     @Option(
             names = "--time-limit",
             paramLabel = "SECONDS",
-            description = "Of each load; install gets 50 at least. Default: ${DEFAULT-VALUE}.")
+            description = "Of the load for each fault; install gets 50 at least. Default: ${DEFAULT-VALUE}.")
     int timeLimit = 60;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second. Default: ${DEFAULT-VALUE}.")
@@ -65,6 +68,13 @@ public final class MatrixCommand implements Callable<Integer> {
 
     @Option(names = "--apart", description = "A run of its own for each pair.")
     boolean apart;
+
+    @Option(
+            names = "--faults-per-run",
+            paramLabel = "N",
+            description = "So many faults take turns in one run, 1 to " + FAULTS_PER_RUN_MAX
+                    + "; the slow ones still run alone. Default: ${DEFAULT-VALUE}.")
+    int faultsPerRun = 1;
 
     @Option(names = "--out", paramLabel = "DIR", required = true, description = "Where everything is left.")
     Path out;
@@ -98,6 +108,9 @@ public final class MatrixCommand implements Callable<Integer> {
                         "no workload '" + workload + "'; there are " + String.join(", ", RunCommand.runnable()));
             }
         }
+        if (faultsPerRun < 1 || faultsPerRun > FAULTS_PER_RUN_MAX) {
+            throw new ParameterException(spec.commandLine(), "--faults-per-run must be 1 to " + FAULTS_PER_RUN_MAX);
+        }
         try {
             columns.forEach(Nemeses::of);
             Transports.parse(transport);
@@ -105,36 +118,34 @@ public final class MatrixCommand implements Callable<Integer> {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()), e);
         }
         Path directory = Files.createDirectories(out.toAbsolutePath().normalize());
-        Matrix matrix = new Matrix(rows, columns, apart ? Manner.APART : Manner.TOGETHER, timeLimit, rate, seed);
-        for (String nemesis : columns) {
+        Matrix matrix =
+                new Matrix(rows, columns, apart ? Manner.APART : Manner.TOGETHER, faultsPerRun, timeLimit, rate, seed);
+        for (FaultGroup group : FaultGroup.of(columns, faultsPerRun)) {
             for (String workload : rows) {
-                String name = (apart ? workload : "together") + "-" + nemesis.replace(':', '-');
-                Path of = directory.resolve(name);
+                Path of = directory.resolve((apart ? workload : "together") + "-" + group.name());
                 if (!Files.exists(of)) {
-                    runOne(apart ? workload : String.join(",", rows), nemesis, of);
+                    runOne(apart ? workload : String.join(",", rows), group, of);
                 }
-                Matrix.Cell cell = Matrix.read(workload, nemesis, of);
-                matrix.add(cell);
+                for (String nemesis : group.faults()) {
+                    Matrix.Cell cell = Matrix.read(workload, nemesis, of);
+                    matrix.add(cell);
+                    System.out.println(workload + " × " + nemesis + ": " + cell.text());
+                }
                 matrix.write(directory);
-                System.out.println(workload + " × " + nemesis + ": " + cell.text());
             }
         }
         return matrix.exitCode();
     }
 
-    private void runOne(String together, String nemesis, Path of) throws IOException, InterruptedException {
-        // A fault that needs more load than is left would not be injected.
-        long seconds = Math.max(timeLimit, 2 * Nemeses.of(nemesis).needsLoad().toSeconds());
-        List<String> arguments = List.of(
+    private void runOne(String together, FaultGroup group, Path of) throws IOException, InterruptedException {
+        List<String> arguments = new ArrayList<>(List.of(
                 "run",
                 "--workload=" + together,
-                "--nemesis=" + nemesis,
-                "--time-limit=" + seconds,
                 String.format(Locale.ROOT, "--rate=%s", rate),
                 "--seed=" + seed,
                 "--transport=" + transport,
-                "--out=" + of);
-        Path log = of.resolveSibling(of.getFileName() + ".txt");
-        ChildRun.run(arguments, log, seconds);
+                "--out=" + of));
+        arguments.addAll(group.options(timeLimit));
+        ChildRun.run(arguments, of.resolveSibling(of.getFileName() + ".txt"), group.seconds(timeLimit));
     }
 }

@@ -13,7 +13,7 @@ class MatrixTest {
     Path directory;
 
     private final Matrix matrix =
-            new Matrix(List.of("register", "idem"), List.of("kill", "power"), Matrix.Manner.APART, 60, 100, 42);
+            new Matrix(List.of("register", "idem"), List.of("kill", "power"), Matrix.Manner.APART, 1, 60, 100, 42);
 
     private Matrix.Cell read(String name, String verdict, String judgements) throws Exception {
         Path run = Files.createDirectories(directory.resolve(name));
@@ -70,6 +70,23 @@ class MatrixTest {
         assertThat(Matrix.read("shard", "kill", run).verdict())
                 .as("never judged")
                 .isEqualTo("unknown");
+    }
+
+    @Test
+    void read_ofSeveralFaults_eachHasItsOwnEvidence() throws Exception {
+        Path run = Files.createDirectories(directory.resolve("shared"));
+        Files.writeString(run.resolve("test.json"), """
+                {"verdict": "unknown", "operations": {"ok": 90, "fail": 8, "info": 2},
+                 "judgements": [{"workload": "register", "checker": "linearizable", "verdict": "valid", "reason": "r"}],
+                 "faults": [{"name": "kill", "hasShown": true}, {"name": "pause", "hasShown": false}],
+                 "skipped": [{"what": "power", "why": "no root"}]}
+                """);
+
+        assertThat(Matrix.read("register", "kill", run).text()).isEqualTo("valid (90 of 100 ok)");
+        assertThat(Matrix.read("register", "pause", run).text())
+                .isEqualTo("unknown (90 of 100 ok): pause did not show");
+        assertThat(Matrix.read("register", "power", run).text()).isEqualTo("skipped: no root");
+        assertThat(Matrix.read("register", "loss", run).text()).isEqualTo("unknown (90 of 100 ok): loss did not show");
     }
 
     @Test
