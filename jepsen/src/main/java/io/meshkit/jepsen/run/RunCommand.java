@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -227,7 +228,7 @@ public final class RunCommand implements Callable<Integer> {
                     directory.toAbsolutePath().normalize(),
                     former == null ? Distribution.own() : Distribution.in(former),
                     applications,
-                    "omnirelay jepsen run " + String.join(" ", arguments(asked, drawn)));
+                    "omnirelay jepsen run " + forShell(arguments(asked, drawn)));
             if (options.isMirror()) {
                 MirrorRun.check(options);
                 return options;
@@ -252,6 +253,12 @@ public final class RunCommand implements Callable<Integer> {
         } catch (IllegalArgumentException | IOException e) {
             throw wrong(String.valueOf(e.getMessage()));
         }
+    }
+
+    static String forShell(List<String> words) {
+        return words.stream()
+                .map(word -> word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
     }
 
     private static String directoryName(List<String> asked) {

@@ -7,6 +7,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,12 @@ class RunCommandTest {
                 .setOut(new PrintWriter(printed, true))
                 .setErr(new PrintWriter(printed, true))
                 .execute(args);
+    }
+
+    @Test
+    void forShell_quotesWhatAShellWouldSplit() {
+        assertThat(RunCommand.forShell(List.of("--nemesis", "kill:all,pause+loss", "--former", "/a b/it's")))
+                .isEqualTo("--nemesis kill:all,pause+loss --former '/a b/it'\\''s'");
     }
 
     @Test
