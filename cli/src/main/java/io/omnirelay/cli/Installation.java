@@ -72,6 +72,13 @@ public record Installation(String java, String classPath, Optional<Path> home) {
                         new AotCache(caches(directory).resolve(name), new AotSources(javaHome(), library(directory))));
     }
 
+    /** JVM flags by which another program of the distribution finds its home and its caches. */
+    public List<String> whereabouts() {
+        return home.map(Path::toAbsolutePath)
+                .map(directory -> List.of("-Domnirelay.home=" + directory, "-Domnirelay.aot=" + caches(directory)))
+                .orElse(List.of());
+    }
+
     /** The class path of a command that has a cache, as in the launcher script. */
     public static Path commandLineJar(AotCache cache) {
         return cache.file().resolveSibling("command-line.jar");

@@ -2,7 +2,9 @@ package io.omnirelay.cli;
 
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -16,6 +18,9 @@ import java.util.concurrent.TimeUnit;
  */
 record Program(String name, String description, String mainClass, String optionsVariable) {
     private static final long GRACE_SECONDS = 30;
+
+    /** Jepsen starts its nodes itself, and reads this. */
+    private static final String SERVER_CACHE = "-Domnirelay.server.cache=";
 
     static final List<Program> ALL = List.of(
             new Program(
@@ -52,9 +57,7 @@ record Program(String name, String description, String mainClass, String options
                 ? arguments.subList(1, arguments.size())
                 : arguments;
         streams.flush();
-        Process process = new ProcessBuilder(Installation.ofProcess()
-                        .withEveryJar()
-                        .command(mainClass, passed, List.of(), optionsVariable, streams.environment()))
+        Process process = new ProcessBuilder(command(Installation.ofProcess(), passed, streams.environment()))
                 .inheritIO()
                 .start();
         Thread stopper = new Thread(() -> stop(process), "stop-" + name);
@@ -66,6 +69,15 @@ record Program(String name, String description, String mainClass, String options
             Thread.currentThread().interrupt();
             return 130;
         }
+    }
+
+    /** The nodes that it starts get the cache, as those of {@code quorum up} do. */
+    List<String> command(Installation installation, List<String> arguments, Map<String, String> environment) {
+        List<String> flags = new ArrayList<>(installation.whereabouts());
+        installation
+                .aotCache(Installation.SERVER)
+                .ifPresent(cache -> flags.add(SERVER_CACHE + String.join("\n", cache.flags(environment))));
+        return installation.withEveryJar().command(mainClass, arguments, flags, optionsVariable, environment);
     }
 
     private static void stop(Process process) {

@@ -51,8 +51,7 @@ final class ScratchQuorum implements AutoCloseable {
         List<String> all = Stream.concat(Stream.of("quorum", "--data=" + data()), Stream.of(arguments))
                 .toList();
         List<String> flags = Stream.concat(
-                        Installation.COMMAND_LINE_FLAGS.stream(),
-                        Installation.ofProcess().home().map(home -> "-Domnirelay.home=" + home).stream())
+                        Installation.COMMAND_LINE_FLAGS.stream(), Installation.ofProcess().whereabouts().stream())
                 .toList();
         ProcessBuilder command = new ProcessBuilder(new ArrayList<>(
                         Installation.ofProcess().command(Installation.COMMAND_LINE, all, flags, "", Map.of())))

@@ -15,8 +15,12 @@ import java.util.stream.Stream;
  *
  * @param classPath of all of them
  * @param server    a jar that only servers of this version have open
+ * @param cache     JVM flags by which its servers use an AOT cache; empty: there is none
  */
-public record Distribution(String classPath, Path server) {
+public record Distribution(String classPath, Path server, List<String> cache) {
+    /** Has the flags of this version's cache, one on each line. */
+    private static final String CACHE_PROPERTY = "omnirelay.server.cache";
+
     private static final String SERVER = "io.meshkit.server.RegistryServer";
     private static final String COMMAND_LINE = "io.omnirelay.cli.Main";
     private static final String JEPSEN = "io.meshkit.jepsen.Main";
@@ -25,6 +29,10 @@ public record Distribution(String classPath, Path server) {
     /** Tests start many servers for a short time: the quick compiler alone is fastest. */
     private static final List<String> SERVER_FLAGS = List.of(
             "-Xms128m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
+
+    /** The cache fits only such objects. To compile ahead what it has profiles of would take longer than the start. */
+    private static final List<String> WITH_CACHE =
+            List.of("-XX:+UseCompactObjectHeaders", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
 
     private static final List<String> JEPSEN_FLAGS =
             List.of("-Xms256m", "-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
@@ -44,7 +52,10 @@ public record Distribution(String classPath, Path server) {
                         .matches(entry.toAbsolutePath()))
                 .findFirst()
                 .orElse(Path.of(SERVER_JAR));
-        return new Distribution(classPath, server.toAbsolutePath().normalize());
+        return new Distribution(
+                classPath,
+                server.toAbsolutePath().normalize(),
+                System.getProperty(CACHE_PROPERTY, "").lines().toList());
     }
 
     /**
@@ -58,7 +69,7 @@ public record Distribution(String classPath, Path server) {
         if (Files.isDirectory(lib)) {
             try (DirectoryStream<Path> jars = Files.newDirectoryStream(lib, SERVER_JAR)) {
                 for (Path jar : jars) {
-                    return new Distribution(lib + "/*", jar);
+                    return new Distribution(lib + "/*", jar, List.of());
                 }
             }
         }
@@ -69,6 +80,10 @@ public record Distribution(String classPath, Path server) {
     /** The command line of a registry server. */
     public List<String> server(List<String> arguments) {
         List<String> flags = new ArrayList<>(SERVER_FLAGS);
+        if (!cache.isEmpty()) {
+            flags.addAll(WITH_CACHE);
+            flags.addAll(cache);
+        }
         String given =
                 System.getenv().getOrDefault("OMNIRELAY_SERVER_JAVA_OPTS", "").strip();
         if (!given.isEmpty()) {
@@ -84,7 +99,14 @@ public record Distribution(String classPath, Path server) {
 
     /** The command line of this program. */
     public static List<String> jepsen(List<String> arguments) {
-        return java(JEPSEN_FLAGS, own().classPath(), JEPSEN, arguments);
+        List<String> flags = new ArrayList<>(JEPSEN_FLAGS);
+        flags.add(cacheProperty(own().cache()));
+        return java(flags, own().classPath(), JEPSEN, arguments);
+    }
+
+    /** The JVM flag that tells this program of its servers' cache, which must be of the same jars. */
+    public static String cacheProperty(List<String> cache) {
+        return "-D" + CACHE_PROPERTY + "=" + String.join("\n", cache);
     }
 
     /** The command line of a program of this module that uses the client SDK, with the SDK of this version. */

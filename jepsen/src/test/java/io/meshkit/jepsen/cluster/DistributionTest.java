@@ -27,6 +27,16 @@ class DistributionTest {
     }
 
     @Test
+    void server_usesOnlyTheCacheOfItsOwnVersion() throws Exception {
+        Path jar = Files.writeString(
+                Files.createDirectories(directory.resolve("lib")).resolve("meshkit-server-0.1.0.jar"), "");
+
+        assertThat(new Distribution("lib/*", jar, List.of("-XX:AOTCache=a b")).server(List.of()))
+                .containsSubsequence("-XX:+UseCompactObjectHeaders", "-XX:AOTCache=a b", "-cp");
+        assertThat(Distribution.in(directory).server(List.of())).noneMatch(flag -> flag.contains("AOT"));
+    }
+
+    @Test
     void in_noDistribution_saysWhereThereIsOne() {
         assertThatThrownBy(() -> Distribution.in(directory)).hasMessageContaining("cli/target/dist");
     }
