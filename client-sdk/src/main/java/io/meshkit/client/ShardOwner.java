@@ -120,8 +120,8 @@ public final class ShardOwner implements AutoCloseable {
     /** Begins; returns at once. */
     void start() {
         steps.execute(() -> {
-            feed.start();
-            lease.register();
+            // Others let go for a worker at once. Its watch may first have to get past a dead node.
+            feed.start(lease::register);
             look();
         });
     }

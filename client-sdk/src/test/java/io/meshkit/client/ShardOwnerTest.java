@@ -3,6 +3,7 @@ package io.meshkit.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.MutationOptions;
@@ -381,6 +382,33 @@ class ShardOwnerTest {
     void impossibleWorker_isRefusedForGood() {
         ShardOwner owner = a.own(ShardOwnerOptions.DEFAULT.withWeight(-1));
         world.pass(MOMENT);
+        assertThat(owner.state()).isEqualTo(ShardOwner.State.REFUSED);
+    }
+
+    @Test
+    void worker_offersItselfOnlyWhenItWouldHearOfShards() {
+        a.watchesOpen = false;
+        ShardOwner owner = own(a);
+        world.pass(TTL);
+        assertThat(a.requests).isEmpty();
+
+        a.resync();
+        world.pass(MOMENT);
+        assign("a", "1");
+
+        assertThat(owner.state()).isEqualTo(ShardOwner.State.WORKING);
+        assertThat(a.told).containsExactly("+1");
+    }
+
+    @Test
+    void impossibleWorker_isRefusedForGood_alsoIfItsWatchIs() {
+        a.watchesOpen = false;
+        ShardOwner owner = a.own(ShardOwnerOptions.DEFAULT.withWeight(-1));
+        world.pass(MOMENT);
+
+        a.refuseWatch(RegistryException.of(ErrorCode.INVALID_REQUEST, "no such watch", ""));
+        world.pass(MOMENT);
+
         assertThat(owner.state()).isEqualTo(ShardOwner.State.REFUSED);
     }
 

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Shard;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -24,6 +25,13 @@ final class ShardWatch {
 
     void close() {
         open = false;
+    }
+
+    void refuse(RegistryException why) {
+        deliver(() -> {
+            close();
+            handler.closed(why);
+        });
     }
 
     void changed(Shard shard) {

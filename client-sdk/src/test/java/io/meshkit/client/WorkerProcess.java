@@ -41,6 +41,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     private boolean dead;
     boolean connected = true;
     boolean answersArrive = true;
+    boolean watchesOpen = true;
     boolean letsGoAtOnce = true;
     boolean replaced;
     long failovers;
@@ -103,6 +104,10 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
 
     void resync() {
         watch.resync(world.registry);
+    }
+
+    void refuseWatch(RegistryException why) {
+        watch.refuse(why);
     }
 
     long delayNanos() {
@@ -184,7 +189,9 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     public Runnable follow(WatchShardsRequest request, InformerHandler<Shard> handler) {
         watch = new ShardWatch(this, request.getOwnerNodeId(), handler);
         world.registry.watch(watch);
-        watch.resync(world.registry);
+        if (watchesOpen) {
+            resync();
+        }
         return watch::close;
     }
 

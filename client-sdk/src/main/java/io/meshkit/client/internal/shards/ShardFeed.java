@@ -21,6 +21,7 @@ public final class ShardFeed {
     private int failures;
     private long failovers;
     private Runnable endSurvey = () -> {};
+    private Runnable atFirstAnswer = () -> {};
 
     public ShardFeed(OwnerContext context, Steps steps, String namespace, String nodeId, ShardSlots slots) {
         this.context = context;
@@ -33,10 +34,22 @@ public final class ShardFeed {
         this.failovers = context.failovers();
     }
 
-    public void start() {
+    /** @param then runs once: when the watch is in place, or has been refused */
+    public void start(Runnable then) {
+        atFirstAnswer = then;
+        follow();
+    }
+
+    private void follow() {
         if (!closed) {
             end = context.follow(request, new Following());
         }
+    }
+
+    private void answered() {
+        Runnable then = atFirstAnswer;
+        atFirstAnswer = () -> {};
+        then.run();
     }
 
     /** To be called often. */
@@ -114,6 +127,7 @@ public final class ShardFeed {
             steps.execute(() -> {
                 failures = 0;
                 slots.retain(all);
+                answered();
             });
         }
 
@@ -129,7 +143,10 @@ public final class ShardFeed {
         @Override
         public void closed(@Nullable RegistryException failure) {
             if (failure != null) {
-                steps.execute(() -> steps.later(ShardFeed.this::start, context.backoffNanos(Math.min(failures++, 62))));
+                steps.execute(() -> {
+                    steps.later(ShardFeed.this::follow, context.backoffNanos(Math.min(failures++, 62)));
+                    answered();
+                });
             }
         }
     }
