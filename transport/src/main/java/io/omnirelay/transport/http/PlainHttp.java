@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DateFormatter;
@@ -44,6 +45,12 @@ public final class PlainHttp extends ChannelDuplexHandler {
         }
         // TLS sees for itself, and says so to whoever counts refusals.
         ctx.fireChannelRead(msg);
+    }
+
+    /** Whether the caller of this pipeline has not sent a byte. */
+    static boolean isSilent(ChannelPipeline pipeline) {
+        PlainHttp first = pipeline.get(PlainHttp.class);
+        return first != null && !first.answered;
     }
 
     /** A request begins with its method, a record of TLS with a number below 32. */

@@ -20,6 +20,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.AttributeKey;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
+import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.tls.TlsFailures;
@@ -119,10 +120,11 @@ final class ProtocolSelector extends ApplicationProtocolNegotiationHandler {
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
-            events.connectionRefused(
-                    ctx.channel().remoteAddress(),
-                    TlsFailures.refusal(handshake.cause()),
-                    TlsFailures.detail(handshake.cause()));
+            Refusal refusal = TlsFailures.refusal(handshake.cause());
+            // Who leaves without a word has only looked whether the port is open, as health checks and the SDK do.
+            if (refusal == Refusal.TIMEOUT || !PlainHttp.isSilent(ctx.pipeline())) {
+                events.connectionRefused(ctx.channel().remoteAddress(), refusal, TlsFailures.detail(handshake.cause()));
+            }
         }
         super.userEventTriggered(ctx, event);
     }

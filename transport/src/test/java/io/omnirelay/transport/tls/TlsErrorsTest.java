@@ -18,6 +18,7 @@ import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import io.omnirelay.transport.client.http3.Http3Channel;
+import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -218,6 +219,30 @@ class TlsErrorsTest {
             assertThat(e).hasMessageContaining("reset");
         }
         awaitRefusal(asking, "NOT_TLS");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"https", "grpc"})
+    void callerLeavesWithoutAWord_isNoRefusal(String transport) throws Exception {
+        try (LibraryFixture own = LibraryFixture.asking(
+                ServerTls.of(TestAuthority.material(CA.server(DAY), TRUSTED)), ClientCertificates.OFF)) {
+            int port = transport.equals("grpc") ? own.server.grpcPort() : own.server.httpsPort();
+            leave(port, new byte[0]);
+            // The beginning of a handshake.
+            leave(port, new byte[] {22, 3, 1});
+            awaitRefusal(own, "HANDSHAKE");
+            assertThat(own.connections)
+                    .filteredOn(event -> event.startsWith("refused"))
+                    .hasSize(1);
+        }
+    }
+
+    private static void leave(int port, byte[] said) throws IOException {
+        try (Socket socket = new Socket("localhost", port)) {
+            socket.getOutputStream().write(said);
+            socket.shutdownOutput();
+            socket.getInputStream().readAllBytes();
+        }
     }
 
     @ParameterizedTest
