@@ -1,5 +1,6 @@
 package io.meshkit.client.internal.calls;
 
+import io.grpc.Channel;
 import io.grpc.ConnectivityState;
 import io.meshkit.client.DowngradeEvent;
 import io.meshkit.client.DowngradeReason;
@@ -41,6 +42,7 @@ final class AutoTransport implements NodeTransport {
 
     private final NodeChannels channels;
     private final Http3Channel http3;
+    private final Http2Fallback http2;
     private final TransportCounts counts;
     private final DowngradeLog log;
     private final Scheduler scheduler;
@@ -49,6 +51,8 @@ final class AutoTransport implements NodeTransport {
     private boolean connecting;
     /** Somebody waits, and {@link #check} looks after them. */
     private boolean checking;
+    /** Somebody waits for the HTTP/2 channel; HTTP/3 takes them if it is there first. */
+    private boolean preparing;
 
     private long waitingSinceNanos;
     private @Nullable DowngradeEvent downgrade;
@@ -65,6 +69,7 @@ final class AutoTransport implements NodeTransport {
     AutoTransport(NodeChannels channels, TransportCounts counts, DowngradeLog log, Scheduler scheduler) {
         this.channels = channels;
         this.http3 = channels.http3();
+        this.http2 = new Http2Fallback(channels);
         this.counts = counts;
         this.log = log;
         this.scheduler = scheduler;
@@ -78,7 +83,10 @@ final class AutoTransport implements NodeTransport {
         synchronized (this) {
             usedSinceProbe = true;
             if (downgrade != null) {
-                route = fallback(downgrade);
+                route = route(http2.channel());
+                if (route == null) {
+                    waiting.add(then);
+                }
                 scheduleProbe();
             } else if (closed || http3.getState(false) == ConnectivityState.READY) {
                 route = preferred();
@@ -109,8 +117,26 @@ final class AutoTransport implements NodeTransport {
         return new Route(TransportKind.HTTP3, channels.calls(TransportKind.HTTP3), null);
     }
 
-    private Route fallback(DowngradeEvent event) {
-        return new Route(event.to(), channels.calls(event.to()), event);
+    /** Null while the fallback is needed and not there; {@link #release} follows. */
+    private @Nullable Route route(@Nullable Channel fallback) {
+        if (downgrade == null || closed) {
+            return preferred();
+        }
+        if (fallback != null) {
+            return new Route(downgrade.to(), fallback, downgrade);
+        }
+        if (!preparing) {
+            preparing = true;
+            http2.prepare(downgrade.reason(), this::prepared);
+        }
+        return null;
+    }
+
+    private void prepared(Channel fallback) {
+        synchronized (this) {
+            preparing = false;
+        }
+        release(fallback);
     }
 
     private void connect() {
@@ -209,14 +235,23 @@ final class AutoTransport implements NodeTransport {
     }
 
     private void release() {
+        release(http2.channel());
+    }
+
+    private void release(@Nullable Channel fallback) {
         List<Consumer<Route>> released;
         Route route;
         synchronized (this) {
+            route = waiting.isEmpty() ? null : route(fallback);
+            if (route == null) {
+                return;
+            }
             released = List.copyOf(waiting);
             waiting.clear();
-            route = downgrade == null ? preferred() : fallback(downgrade);
         }
-        released.forEach(then -> then.accept(route));
+        for (Consumer<Route> then : released) {
+            then.accept(route);
+        }
     }
 
     private void scheduleProbe() {

@@ -14,8 +14,8 @@ import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.client.session.SessionChannel;
 import io.omnirelay.transport.client.session.SessionOptions;
 import java.time.Duration;
-import java.util.EnumMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +31,8 @@ final class NodeChannels {
     private final Endpoint endpoint;
     private final SharedTls tls;
     private final @Nullable Supplier<Metadata> sessionHeaders;
-    private final Map<TransportKind, ManagedChannel> channels = new EnumMap<>(TransportKind.class);
-    private final Map<TransportKind, Channel> calls = new EnumMap<>(TransportKind.class);
+    private final Map<TransportKind, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<TransportKind, Channel> calls = new ConcurrentHashMap<>();
     private boolean closed;
 
     /** @param sessionHeaders of each session that is opened; null: calls go by themselves */
@@ -54,30 +54,32 @@ final class NodeChannels {
      * @throws UnsupportedOperationException for HTTP/3, if the native QUIC library does not load, or Netty is of
      *     another version than it needs
      */
-    synchronized ManagedChannel channel(TransportKind kind) {
+    ManagedChannel channel(TransportKind kind) {
         ManagedChannel existing = channels.get(kind);
-        if (existing != null) {
-            return existing;
-        }
-        ManagedChannel made = make(kind);
-        if (closed) {
+        // Not under the lock: the first one of a process takes long, and the other transport goes on meanwhile.
+        return existing != null ? existing : keep(kind, make(kind));
+    }
+
+    private synchronized ManagedChannel keep(TransportKind kind, ManagedChannel made) {
+        ManagedChannel earlier = channels.putIfAbsent(kind, made);
+        if (closed || earlier != null) {
             made.shutdownNow();
         }
-        channels.put(kind, made);
-        return made;
+        return earlier == null ? made : earlier;
     }
 
     /** What calls are made on: the channel, or a session on it. Throws as {@link #channel}. */
-    synchronized Channel calls(TransportKind kind) {
+    Channel calls(TransportKind kind) {
         Channel existing = calls.get(kind);
         if (existing != null) {
             return existing;
         }
         ManagedChannel channel = channel(kind);
-        Channel made =
-                sessionHeaders == null ? channel : new SessionChannel(channel, SessionOptions.DEFAULT, sessionHeaders);
-        calls.put(kind, made);
-        return made;
+        return calls.computeIfAbsent(
+                kind,
+                unused -> sessionHeaders == null
+                        ? channel
+                        : new SessionChannel(channel, SessionOptions.DEFAULT, sessionHeaders));
     }
 
     /** As {@link #channel}, for what only HTTP/3 has. */

@@ -1,0 +1,135 @@
+package io.meshkit.client.internal.calls;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.meshkit.client.DowngradeReason;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.TransportKind;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.Socket;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The HTTP/2 channel to a node whose HTTP/3 has failed.
+ *
+ * <p>The first one of a process loads 1,500 classes. That must not hold up QUIC's thread, which serves the other nodes too.
+ * Nor is it done for a node that is only down: all its clients would do it at once, in the middle of a failover. Thread-safe.
+ */
+final class Http2Fallback {
+    /** A host that refuses does so within a round trip. */
+    private static final int REFUSAL_WITHIN_MS = 200;
+
+    private final NodeChannels channels;
+    private volatile @Nullable Channel made;
+
+    Http2Fallback(NodeChannels channels) {
+        this.channels = channels;
+    }
+
+    /** Null until {@link #prepare} has made it. */
+    @Nullable
+    Channel channel() {
+        return made;
+    }
+
+    /** @param then is given the channel, or one whose calls fail as those to a node that is away; on another thread */
+    void prepare(DowngradeReason reason, Consumer<Channel> then) {
+        Thread thread = new Thread(() -> then.accept(make(reason)), "meshkit-client-fallback");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private Channel make(DowngradeReason reason) {
+        if (reason == DowngradeReason.REFUSED && refusesTcp(channels.endpoint())) {
+            return new Unreachable("connection refused");
+        }
+        try {
+            Channel channel = channels.calls(TransportKind.HTTP2);
+            made = channel;
+            return channel;
+        } catch (RuntimeException | LinkageError e) {
+            return new Unreachable("HTTP/2 cannot be set up: " + e);
+        }
+    }
+
+    /** In doubt false: gRPC will find out. */
+    private static boolean refusesTcp(Endpoint endpoint) {
+        try {
+            if (isBehindProxy(endpoint)) {
+                return false;
+            }
+            for (InetAddress address : InetAddress.getAllByName(endpoint.host())) {
+                if (!refuses(new InetSocketAddress(address, endpoint.httpsPort()))) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException | URISyntaxException | RuntimeException e) {
+            return false;
+        }
+    }
+
+    private static boolean refuses(InetSocketAddress address) throws IOException {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(address, REFUSAL_WITHIN_MS);
+            return false;
+        } catch (ConnectException e) {
+            return true;
+        }
+    }
+
+    /** gRPC asks the same selector, and may get through where a direct connection is refused. */
+    private static boolean isBehindProxy(Endpoint endpoint) throws URISyntaxException {
+        ProxySelector selector = ProxySelector.getDefault();
+        URI uri = new URI("https", null, endpoint.host(), endpoint.httpsPort(), null, null, null);
+        return selector != null && selector.select(uri).stream().anyMatch(proxy -> proxy.type() != Proxy.Type.DIRECT);
+    }
+
+    /** Ends each call at its start, with nothing sent. */
+    private final class Unreachable extends Channel {
+        private final Status status;
+
+        Unreachable(String why) {
+            this.status = Status.UNAVAILABLE.withDescription(why).withCause(new ConnectException(why));
+        }
+
+        @Override
+        public String authority() {
+            return channels.endpoint().host();
+        }
+
+        @Override
+        public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            return new ClientCall<>() {
+                @Override
+                public void start(Listener<R> listener, Metadata headers) {
+                    listener.onClose(status, new Metadata());
+                }
+
+                @Override
+                public void request(int messages) {}
+
+                @Override
+                public void cancel(@Nullable String message, @Nullable Throwable cause) {}
+
+                @Override
+                public void halfClose() {}
+
+                @Override
+                public void sendMessage(Q message) {}
+            };
+        }
+    }
+}
