@@ -1,7 +1,10 @@
 package io.omnirelay.transport.client.http3;
 
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.FixedRecvByteBufAllocator;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
 import io.netty.channel.epoll.EpollDatagramChannel;
@@ -35,6 +38,9 @@ final class ClientLoops {
 
     /** Enough for what is due on a thread that is not stuck. */
     private static final long STOP_MS = 100;
+
+    /** A smaller buffer would cut a bundle off. */
+    private static final int BUNDLE_BYTES_MAX = 64 << 10;
 
     static {
         LastConnection.onEnd(ClientLoops::stop);
@@ -73,6 +79,17 @@ final class ClientLoops {
 
     static Class<? extends DatagramChannel> datagramType() {
         return Epoll.isAvailable() ? EpollDatagramChannel.class : NioDatagramChannel.class;
+    }
+
+    /** Has the kernel hand over packets that arrive together in one call (UDP_GRO), where it can. */
+    static void receiveInBundles(Channel socket) {
+        if (socket instanceof EpollDatagramChannel epoll) {
+            try {
+                epoll.config().setUdpGro(true).setRecvByteBufAllocator(new FixedRecvByteBufAllocator(BUNDLE_BYTES_MAX));
+            } catch (ChannelException e) {
+                // Linux before 5.0, or a sandbox: the packets come one by one.
+            }
+        }
     }
 
     /** @throws UnsupportedOperationException if the native QUIC library does not load */

@@ -117,6 +117,7 @@ final class Connector {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel channel) {
+                        ClientLoops.receiveInBundles(channel);
                         channel.pipeline().addLast(attempt.liveness, codec(), attempt);
                     }
                 })
