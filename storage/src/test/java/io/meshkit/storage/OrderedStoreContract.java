@@ -281,6 +281,22 @@ public abstract class OrderedStoreContract {
     }
 
     @Test
+    void contentId_differsAfterEachKindOfWrite() {
+        List<Object> ids = new ArrayList<>();
+        for (WriteBatch batch : List.of(
+                new WriteBatch().put(A, of("a"), of("1")).put(A, of("b"), of("1")),
+                new WriteBatch().put(A, of("a"), of("2")),
+                new WriteBatch().delete(A, of("a")),
+                new WriteBatch().deleteRange(A, of("a"), of("c")))) {
+            store.write(batch);
+            try (StoreSnapshot snapshot = store.snapshot()) {
+                ids.add(snapshot.contentId());
+            }
+        }
+        assertThat(ids).doesNotHaveDuplicates();
+    }
+
+    @Test
     void snapshot_closed_refusesReadsButItsCursorGoesOn() {
         putAll("a", "b");
         StoreSnapshot snapshot = store.snapshot();

@@ -21,9 +21,9 @@ public final class StateRows {
 
     private StateRows() {}
 
-    /** The view, which must not change meanwhile, with its state row parsed only once: every read needs it. */
-    public static StoreView once(StoreView view) {
-        return new Known(view, read(view));
+    /** The view, which must not change meanwhile, with its state row at hand: every read needs it. */
+    public static StoreView knowing(StoreView view, StateRow state) {
+        return new Known(view, state);
     }
 
     private static final class Known extends ForwardingView {

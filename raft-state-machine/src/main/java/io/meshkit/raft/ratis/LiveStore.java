@@ -132,6 +132,11 @@ final class LiveStore implements AutoCloseable {
         }
 
         @Override
+        public Object contentId() {
+            return snapshot.contentId();
+        }
+
+        @Override
         public void close() {
             if (closed.compareAndSet(false, true)) {
                 try {

@@ -36,6 +36,10 @@ class StateRowsTest {
         }
     };
 
+    private static StoreView knowing(StoreView view) {
+        return StateRows.knowing(view, StateRows.read(view));
+    }
+
     private void write(long revision) {
         WriteBatch batch = new WriteBatch();
         batch.put(
@@ -47,10 +51,10 @@ class StateRowsTest {
     }
 
     @Test
-    void once_readsTheStateRowOnce_andShowsWhatTheViewShows() {
+    void knowing_readsTheStateRowOnce_andShowsWhatTheViewShows() {
         write(7);
 
-        StoreView view = StateRows.once(counted);
+        StoreView view = knowing(counted);
 
         assertThat(StateRows.read(view)).isEqualTo(StateRows.read(store));
         assertThat(StateRows.read(view).getRevision()).isEqualTo(7);
@@ -65,14 +69,14 @@ class StateRowsTest {
     }
 
     @Test
-    void once_ofAnEmptyStore_isRevisionZero() {
-        assertThat(StateRows.read(StateRows.once(store)).getRevision()).isZero();
+    void knowing_ofAnEmptyStore_isRevisionZero() {
+        assertThat(StateRows.read(knowing(store)).getRevision()).isZero();
     }
 
     @Test
-    void once_underAPastView_thePastCounts() {
+    void knowing_underAPastView_thePastCounts() {
         write(7);
-        Overlay past = new Overlay(StateRows.once(store));
+        Overlay past = new Overlay(knowing(store));
         StateRows.putRevision(past, StateRows.read(past), 3);
 
         assertThat(StateRows.read(past).getRevision()).isEqualTo(3);

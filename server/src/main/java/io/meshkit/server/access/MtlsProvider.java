@@ -1,9 +1,12 @@
 package io.meshkit.server.access;
 
+import com.google.common.collect.MapMaker;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.v1.Credential;
 import io.omnirelay.pki.PeerIdentity;
+import java.security.cert.X509Certificate;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +17,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MtlsProvider implements AuthenticationProvider {
     private final @Nullable IssuedCertificates issued;
+
+    /** What each connection's certificate says, for as long as the connection has it. Whether it counts is asked anew. */
+    private final Map<X509Certificate, Caller> callers =
+            new MapMaker().weakKeys().makeMap();
 
     /** @param issued null: whatever a CA of {@code tls.client.ca} has signed counts */
     public MtlsProvider(@Nullable IssuedCertificates issued) {
@@ -38,13 +45,17 @@ public final class MtlsProvider implements AuthenticationProvider {
                     "the registry has not issued this certificate to " + id,
                     "join with a token; if you did not sign it yourself, the workload CA's key may have been stolen");
         }
-        return Optional.of(new Caller(
+        return Optional.of(callers.computeIfAbsent(certificate.certificate(), shown -> caller(id, shown)));
+    }
+
+    private static Caller caller(String id, X509Certificate certificate) {
+        return new Caller(
                 id,
                 Credential.newBuilder()
                         .setMethod(AccessResolver.MTLS_METHOD)
-                        .setId(certificate.certificate().getSerialNumber().toString(16))
+                        .setId(certificate.getSerialNumber().toString(16))
                         .addAllGroups(Spiffe.groups(id))
-                        .setExpiresAtMs(certificate.certificate().getNotAfter().getTime())
-                        .build()));
+                        .setExpiresAtMs(certificate.getNotAfter().getTime())
+                        .build());
     }
 }

@@ -42,6 +42,7 @@ public final class Reads {
     private final Barrier barrier;
     private final Rights rights;
     private final Role role;
+    private final LastStateRow stateRow = new LastStateRow();
 
     /** @param rights checks reads against their callers' bindings */
     public Reads(Replica replica, Barrier barrier, Rights rights) {
@@ -109,7 +110,7 @@ public final class Reads {
             try (StoreSnapshot snapshot = replica.snapshot()) {
                 long ageNanos = ageNanos(level, confirmed);
                 if (level != ReadLevel.READ_LEVEL_BOUNDED || ageNanos <= maxNanos(options)) {
-                    StoreView view = StateMeta.once(snapshot);
+                    StoreView view = stateRow.in(snapshot);
                     StateMeta.incomplete(view).ifPresent(why -> {
                         throw new RegistryException(why);
                     });

@@ -56,6 +56,18 @@ final class RocksDbSnapshot implements StoreSnapshot {
     }
 
     @Override
+    public Object contentId() {
+        lifetime.acquire();
+        try {
+            return new ContentId(database, snapshot.getSequenceNumber());
+        } finally {
+            lifetime.release();
+        }
+    }
+
+    private record ContentId(Database database, long sequenceNumber) {}
+
+    @Override
     public void close() {
         lifetime.close();
     }
