@@ -12,6 +12,8 @@ final class NodeFlags {
             "-XX:+ExitOnOutOfMemoryError",
             "-XX:MaxHeapFreeRatio=50",
             "-XX:G1PeriodicGCInterval=120000",
+            "-XX:-G1UseAdaptiveIHOP",
+            "-XX:InitiatingHeapOccupancyPercent=70",
             "-XX:FreqInlineSize=50",
             "-XX:InlineSmallCode=500",
             "-XX:MaxInlineLevel=6",
