@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,7 +20,9 @@ import java.util.concurrent.TimeUnit;
 record Program(String name, String description, String mainClass, String optionsVariable) {
     private static final long GRACE_SECONDS = 30;
 
-    /** Jepsen starts its nodes itself, and reads this. */
+    /** These start their nodes themselves, and read {@link #SERVER_CACHE}. */
+    private static final Set<String> STARTING_NODES = Set.of("jepsen", "chaos");
+
     private static final String SERVER_CACHE = "-Domnirelay.server.cache=";
 
     static final List<Program> ALL = List.of(
@@ -74,9 +77,11 @@ record Program(String name, String description, String mainClass, String options
     /** The nodes that it starts get the cache, as those of {@code quorum up} do. */
     List<String> command(Installation installation, List<String> arguments, Map<String, String> environment) {
         List<String> flags = new ArrayList<>(installation.whereabouts());
-        installation
-                .aotCache(Installation.SERVER)
-                .ifPresent(cache -> flags.add(SERVER_CACHE + String.join("\n", cache.flags(environment))));
+        if (STARTING_NODES.contains(name)) {
+            installation
+                    .aotCache(Installation.SERVER)
+                    .ifPresent(cache -> flags.add(SERVER_CACHE + String.join("\n", cache.flags(environment))));
+        }
         return installation.withEveryJar().command(mainClass, arguments, flags, optionsVariable, environment);
     }
 

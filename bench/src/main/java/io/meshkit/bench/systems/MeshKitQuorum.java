@@ -6,7 +6,6 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.client.TransportMode;
 import io.meshkit.process.NodeProcess;
-import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -91,10 +90,11 @@ final class MeshKitQuorum implements Contender {
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-XX:TieredStopAtLevel=1"));
-        Path library =
-                Path.of(classPath.split(File.pathSeparator)[0]).toAbsolutePath().getParent();
-        if (library != null && library.endsWith("lib") && library.getParent() != null) {
-            command.add("-Domnirelay.home=" + library.getParent());
+        for (String whereabouts : List.of("omnirelay.home", "omnirelay.aot")) {
+            String told = System.getProperty(whereabouts);
+            if (told != null) {
+                command.add("-D" + whereabouts + "=" + told);
+            }
         }
         command.addAll(List.of("-cp", classPath, CLI));
         command.addAll(List.of(arguments));

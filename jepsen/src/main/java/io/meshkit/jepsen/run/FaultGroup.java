@@ -40,7 +40,7 @@ record FaultGroup(List<String> faults) {
                 : faults.size() * (turnSeconds(perFault) + QUIET_SECONDS) + QUIET_SECONDS;
     }
 
-    /** A fault alone also lasts for half of its load. */
+    /** As long in all as a fault lasts at most in a run of its own. */
     private static long turnSeconds(int perFault) {
         return Math.ceilDiv(perFault, 2);
     }
