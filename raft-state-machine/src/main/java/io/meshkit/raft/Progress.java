@@ -21,6 +21,7 @@ public final class Progress {
     private final IndexWaiters revisions;
     private volatile LogPosition applied;
     private volatile LogPosition snapshot;
+    private volatile long appliedBytes;
     private volatile int featureLevel = FeatureLevel.FIRST;
 
     public Progress(LogPosition applied, long revision, Executor executor) {
@@ -45,6 +46,11 @@ public final class Progress {
         return snapshot;
     }
 
+    /** The size of all entries that this process has applied. */
+    public long appliedBytes() {
+        return appliedBytes;
+    }
+
     /** That of the last entry applied by this process. The state's is at least as high: levels never go back. */
     public int featureLevel() {
         return featureLevel;
@@ -65,6 +71,11 @@ public final class Progress {
             throw new IllegalStateException("applied would go back from " + applied + " to " + position);
         }
         applied = position;
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // One thread writes.
+    public void addAppliedBytes(int bytes) {
+        appliedBytes += bytes;
     }
 
     public void snapshot(LogPosition position) {

@@ -16,27 +16,58 @@ import java.time.Duration;
  *                           is catching up, so that the entries it still needs are not dropped. 0 keeps none
  * @param logSegmentBytesMax default 16 MiB: size of a log file. The log is dropped by whole files, and the newest two
  *                           are also kept in memory. At least 8 KiB
+ * @param bytesMax           default 2 MiB: log after which a snapshot is taken, once it has waited {@link #BYTES_WAIT}
+ * @param logBytesKept       default 128 MiB: fewer than {@code logEntriesKept} entries are kept if they are this large
  */
 public record SnapshotPolicy(
-        long entriesMax, Duration intervalMax, long logEntriesKept, long logEntriesHeldMax, long logSegmentBytesMax) {
+        long entriesMax,
+        Duration intervalMax,
+        long logEntriesKept,
+        long logEntriesHeldMax,
+        long logSegmentBytesMax,
+        long bytesMax,
+        long logBytesKept) {
+    /** Under load the bytes are reached every second, and a flush each time would make many small files. */
+    public static final Duration BYTES_WAIT = Duration.ofSeconds(30);
+
     public SnapshotPolicy {
         if (entriesMax < 1
                 || logEntriesKept < 0
                 || logEntriesHeldMax < 0
                 || logSegmentBytesMax < 8192
+                || bytesMax < 1
+                || logBytesKept < 0
                 || intervalMax.toMillis() < 1) {
             throw new IllegalArgumentException("snapshot policy out of range: entriesMax=" + entriesMax
                     + ", intervalMax=" + intervalMax + ", logEntriesKept=" + logEntriesKept
-                    + ", logEntriesHeldMax=" + logEntriesHeldMax + ", logSegmentBytesMax=" + logSegmentBytesMax);
+                    + ", logEntriesHeldMax=" + logEntriesHeldMax + ", logSegmentBytesMax=" + logSegmentBytesMax
+                    + ", bytesMax=" + bytesMax + ", logBytesKept=" + logBytesKept);
         }
     }
 
-    /** With the default for {@code logEntriesHeldMax}. */
+    /** Counts entries only, whatever their size. */
+    public SnapshotPolicy(
+            long entriesMax,
+            Duration intervalMax,
+            long logEntriesKept,
+            long logEntriesHeldMax,
+            long logSegmentBytesMax) {
+        this(
+                entriesMax,
+                intervalMax,
+                logEntriesKept,
+                logEntriesHeldMax,
+                logSegmentBytesMax,
+                Long.MAX_VALUE,
+                Long.MAX_VALUE);
+    }
+
+    /** The same, with the default for {@code logEntriesHeldMax}. */
     public SnapshotPolicy(long entriesMax, Duration intervalMax, long logEntriesKept, long logSegmentBytesMax) {
         this(entriesMax, intervalMax, logEntriesKept, 1_000_000, logSegmentBytesMax);
     }
 
     public static SnapshotPolicy defaults() {
-        return new SnapshotPolicy(100_000, Duration.ofMinutes(10), 200_000, 16L << 20);
+        return new SnapshotPolicy(100_000, Duration.ofMinutes(10), 200_000, 1_000_000, 16L << 20, 2L << 20, 128L << 20);
     }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps a leader from dropping log entries that a member catching up still needs.
  *
  * <p>Otherwise a member that has just installed a checkpoint would find the entries after it already dropped and
- * install the next checkpoint, for as long as the load lasts. Ratis drops the log that a snapshot covers, so a
+ * install the next checkpoint, for as long as the load lasts. The log that a snapshot covers may be dropped, so a
  * snapshot is reported to cover no more than the slowest answering member has, within a limit.
  *
  * <p>Thread: the updater's.

@@ -22,6 +22,7 @@ import io.meshkit.raft.election.LeaderWatch;
 import io.meshkit.raft.election.PortProbe;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
@@ -86,11 +87,13 @@ public final class QuorumReplica implements RatisReplica {
                 core.executor());
         this.leaderWatch = config.earlyElection() ? watchLeader(probe) : null;
         LogHold hold = new LogHold(division, core.spreader(), config.snapshots().logEntriesHeldMax());
-        core.stateMachine().attach(hold::coverable, this::membership);
+        LogPurge purge = new LogPurge(division.getRaftLog(), RatisSettings.directory(config), config.snapshots());
+        core.stateMachine().attach(hold::coverable, purge::upTo, this::membership);
         core.standing().gate().attach(leadership::voters);
         LongConsumer greeter = core.standing().greeter(config.self(), parts.peers(), this::membership);
         core.stateMachine().onLeaderReady(() -> core.executor().execute(proposer::pump));
-        SnapshotTrigger snapshots = new SnapshotTrigger(core.progress(), config.snapshots(), admin::createSnapshot);
+        SnapshotTrigger snapshots =
+                new SnapshotTrigger(core.progress(), config.snapshots(), this::flush, admin::createSnapshot);
         InstallFinisher installs = new InstallFinisher(core.server(), division, core.stateMachine(), core.executor());
         this.sweeper = new Sweeper(
                 "raft-sweeper-" + config.self(),
@@ -115,6 +118,10 @@ public final class QuorumReplica implements RatisReplica {
         return hasSpreadAll
                 ? barrier.isIdle()
                 : leadership.leader().filter(core.leaderStreams()::isOpen).isPresent();
+    }
+
+    private CompletableFuture<Void> flush() {
+        return CompletableFuture.runAsync(() -> core.live().use(OrderedStore::flush), core.executor());
     }
 
     private void hurry() {

@@ -5,7 +5,6 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.RaftTls;
 import io.meshkit.raft.ReplicaConfig;
-import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.identity.DataDirectory;
 import java.io.File;
 import java.nio.file.Path;
@@ -53,7 +52,7 @@ final class RatisSettings {
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(300, TimeUnit.SECONDS));
         times(properties, config.timeouts());
         log(properties, config);
-        snapshots(properties, config.snapshots());
+        snapshots(properties);
         grpc(properties, config);
         return properties;
     }
@@ -113,14 +112,17 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
     }
 
-    private static void snapshots(RaftProperties properties, SnapshotPolicy policy) {
+    /** Where Ratis keeps the log, the vote and the members. */
+    static Path directory(ReplicaConfig config) {
+        return config.raftDirectory().resolve(config.clusterId().toString()).resolve("current");
+    }
+
+    private static void snapshots(RaftProperties properties) {
         // SnapshotTrigger takes the snapshots.
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenRemoveEnabled(properties, false);
-        // Otherwise one dead member would make everybody keep the whole log.
-        RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
-        RaftServerConfigKeys.Log.setPurgePreservationLogNum(properties, policy.logEntriesKept());
+        // LogPurge says what is dropped; Ratis is not to wait for more.
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
     }
 

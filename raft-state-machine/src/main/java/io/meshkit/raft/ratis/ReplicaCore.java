@@ -99,8 +99,7 @@ record ReplicaCore(
         }
         data.holds(parts.state().featureLevel(store));
         LogPosition applied = AppliedRow.read(store);
-        Path ratis =
-                config.raftDirectory().resolve(config.clusterId().toString()).resolve("current");
+        Path ratis = RatisSettings.directory(config);
         LogFiles.mend(ratis, directories.live(), applied);
         ConfigurationRow.restore(store, applied, ratis);
 

@@ -24,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -52,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * Applies committed entries: one batch per entry, holding the entry's own writes and its (term, index).
  *
  * <p>The store has no write-ahead log. What it loses in a crash is replayed from the Raft log: Ratis is told that the
- * store's position is the latest snapshot, and drops no entry beyond a position that has been flushed.
+ * store's position is the latest snapshot, and no entry is dropped beyond a position that has been flushed.
  *
  * <p>Apply is synchronous on Ratis's one updater thread, so Ratis's applied index is never ahead of what readers see.
  * It does not fail: an invalid command of a client gets a rejection as its outcome, and any other failure halts the
@@ -77,12 +78,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
     private final Executor executor;
     private final ConfigurationRow configuration = new ConfigurationRow();
     private final AtomicBoolean closing = new AtomicBoolean();
-    private final AtomicBoolean preFlushing = new AtomicBoolean();
 
     private volatile @Nullable SnapshotInfo latestSnapshot;
     private volatile @Nullable PendingInstall pendingInstall;
     private volatile Runnable onLeaderReady = () -> {};
     private volatile UnaryOperator<LogPosition> coverable = applied -> applied;
+    private volatile LongConsumer purge = covered -> {};
     private volatile Supplier<Membership> membership = () -> new Membership(List.of(), false, -1);
 
     /** The last log index flushed to disk. Thread: the updater's. */
@@ -127,10 +128,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
     /**
      * Sets what is known only once Ratis has been started.
      *
-     * @param hold the position up to which a snapshot may claim to cover the applied log, which may then be dropped
+     * @param hold the position up to which a snapshot may claim to cover the applied log
+     * @param drop is told the index of that position once the store is flushed
      */
-    void attach(UnaryOperator<LogPosition> hold, Supplier<Membership> members) {
+    void attach(UnaryOperator<LogPosition> hold, LongConsumer drop, Supplier<Membership> members) {
         coverable = hold;
+        purge = drop;
         membership = members;
     }
 
@@ -229,33 +232,15 @@ final class ReplicaStateMachine extends BaseStateMachine {
         data.holds(result.featureLevel());
         store.write(result.batch());
         applied(position);
+        progress.addAppliedBytes(logged.getLogData().size());
         parts.listener().entry(position.index(), result);
         progress.publish(result);
         proposed.applied(logged, result.outcomes());
-        preFlush(position);
     }
 
     private void applied(LogPosition position) {
         progress.applied(position);
         updateLastAppliedTermIndex(position.term(), position.index());
-    }
-
-    /** Flushes in the background shortly before a snapshot is due, so that the snapshot blocks apply less. */
-    private void preFlush(LogPosition position) {
-        long entries = position.index() - flushedIndex;
-        long due = config.snapshots().entriesMax() - config.snapshots().entriesMax() / 10;
-        if (entries == due && due > 1000 && preFlushing.compareAndSet(false, true)) {
-            executor.execute(() -> {
-                try {
-                    live.use(OrderedStore::flush);
-                } catch (RuntimeException e) {
-                    // The snapshot itself will hit the same error and report it.
-                    LOG.warn("flush ahead of a snapshot failed", e);
-                } finally {
-                    preFlushing.set(false);
-                }
-            });
-        }
     }
 
     // --- Snapshots ---
@@ -265,6 +250,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         return latestSnapshot;
     }
 
+    /** Names no index to Ratis, which would drop all the log up to it: {@link LogPurge} says how much. */
     @Override
     public long takeSnapshot() throws IOException {
         if (isPaused() || pendingInstall != null) {
@@ -283,12 +269,12 @@ final class ReplicaStateMachine extends BaseStateMachine {
             parts.fatal().fatal("the store cannot be flushed", e);
             throw e;
         }
-        if (position.index() <= progress.snapshot().index()) {
-            return RaftLog.INVALID_LOG_INDEX;
+        if (position.index() > progress.snapshot().index()) {
+            progress.snapshot(position);
+            latestSnapshot = snapshotInfo(position);
         }
-        progress.snapshot(position);
-        latestSnapshot = snapshotInfo(position);
-        return position.index();
+        purge.accept(position.index());
+        return RaftLog.INVALID_LOG_INDEX;
     }
 
     @Override

@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes a snapshot after a number of applied entries, or when entries have been without a snapshot for too long.
+ * Takes a snapshot after a number of applied entries or bytes, or when entries have been without a snapshot for too long.
  *
  * <p>Ratis's own trigger counts from the index that the last snapshot covers. A leader that holds log entries for a
  * slow member reports a lower index than it has flushed, so Ratis would take a snapshot after every entry.
@@ -17,45 +17,69 @@ import org.slf4j.LoggerFactory;
 final class SnapshotTrigger {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotTrigger.class);
 
+    /** With less to write, a flush ahead would save the apply thread nothing. */
+    static final long FLUSH_AHEAD_BYTES = 1 << 20;
+
+    private static final long BYTES_WAIT_NANOS = SnapshotPolicy.BYTES_WAIT.toNanos();
+
     private final Progress progress;
     private final long entriesMax;
+    private final long bytesMax;
     private final long intervalNanos;
+    private final Supplier<CompletableFuture<Void>> flush;
     private final Supplier<CompletableFuture<Void>> createSnapshot;
 
     /** The applied index when the last snapshot was requested. */
     private long askedIndex;
 
+    private long askedBytes;
     private long uncoveredSinceNanos;
     private boolean uncovered;
 
-    SnapshotTrigger(Progress progress, SnapshotPolicy policy, Supplier<CompletableFuture<Void>> createSnapshot) {
+    /** @param flush of the store, beside the apply thread, which a snapshot holds up for as long as it flushes */
+    SnapshotTrigger(
+            Progress progress,
+            SnapshotPolicy policy,
+            Supplier<CompletableFuture<Void>> flush,
+            Supplier<CompletableFuture<Void>> createSnapshot) {
         this.progress = progress;
         this.entriesMax = policy.entriesMax();
         this.intervalNanos = TimeUnit.MILLISECONDS.toNanos(policy.intervalMax().toMillis());
+        this.bytesMax = policy.bytesMax();
+        this.flush = flush;
         this.createSnapshot = createSnapshot;
         this.askedIndex = progress.snapshot().index();
     }
 
     /** Thread: the sweeper's. */
     void sweep(long nowNanos) {
+        long appliedBytes = progress.appliedBytes();
         long applied = progress.applied().index();
         long covered = progress.snapshot().index();
         askedIndex = Math.max(askedIndex, covered);
         if (applied <= covered) {
             uncovered = false;
+            askedBytes = appliedBytes;
             return;
         }
         if (!uncovered) {
             uncovered = true;
             uncoveredSinceNanos = nowNanos;
         }
-        if (applied - askedIndex < entriesMax && nowNanos - uncoveredSinceNanos < intervalNanos) {
+        long bytes = appliedBytes - askedBytes;
+        long waitNanos = bytes < bytesMax ? intervalNanos : Math.min(intervalNanos, BYTES_WAIT_NANOS);
+        if (applied - askedIndex < entriesMax && nowNanos - uncoveredSinceNanos < waitNanos) {
             return;
         }
         // Waits for as many entries or another interval, even if this snapshot fails or covers less.
         askedIndex = applied;
+        askedBytes = appliedBytes;
         uncoveredSinceNanos = nowNanos;
-        var unused = createSnapshot.get().whenComplete((done, failure) -> {
+        // If the flush ahead fails, so does that of the snapshot, which reports it.
+        CompletableFuture<Void> ahead = bytes < FLUSH_AHEAD_BYTES
+                ? CompletableFuture.completedFuture(null)
+                : flush.get().exceptionally(failure -> null);
+        var unused = ahead.thenCompose(flushed -> createSnapshot.get()).whenComplete((done, failure) -> {
             if (failure != null) {
                 LOG.warn("a snapshot that was due failed", failure);
             }

@@ -11,11 +11,13 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class SnapshotTriggerTest {
-    private static final SnapshotPolicy POLICY = new SnapshotPolicy(10, Duration.ofSeconds(60), 0, 0, 8192);
+    private static final int BYTES = 2 << 20;
+    private static final SnapshotPolicy POLICY = new SnapshotPolicy(10, Duration.ofSeconds(60), 0, 0, 8192, BYTES, 0);
 
     private final Progress progress = new Progress(new LogPosition(1, 99), 0, Runnable::run);
     private int asked;
-    private final SnapshotTrigger trigger = new SnapshotTrigger(progress, POLICY, () -> {
+    private final CompletableFuture<Void> flushed = new CompletableFuture<>();
+    private final SnapshotTrigger trigger = new SnapshotTrigger(progress, POLICY, () -> flushed, () -> {
         asked++;
         return CompletableFuture.completedFuture(null);
     });
@@ -30,6 +32,41 @@ class SnapshotTriggerTest {
         applyTo(108, 0);
         assertThat(asked).isZero();
         applyTo(109, 0);
+        assertThat(asked).isOne();
+    }
+
+    @Test
+    void manyBytes_areCoveredAfterHalfAMinute() {
+        flushed.complete(null);
+        progress.addAppliedBytes(BYTES);
+        applyTo(100, 0);
+        applyTo(100, 29);
+        assertThat(asked).isZero();
+        applyTo(100, 30);
+        assertThat(asked).isOne();
+        progress.addAppliedBytes(BYTES - 1);
+        applyTo(101, 89);
+        assertThat(asked).as("bytes count from the last snapshot on").isOne();
+    }
+
+    @Test
+    void bytesThatASnapshotByHandCovers_doNotCount() {
+        flushed.complete(null);
+        progress.addAppliedBytes(BYTES);
+        applyTo(100, 0);
+        progress.snapshot(new LogPosition(1, 100));
+        applyTo(100, 1);
+        applyTo(101, 2);
+        applyTo(101, 61);
+        assertThat(asked).isZero();
+    }
+
+    @Test
+    void muchToWrite_theSnapshotFollowsAFlushAheadHoweverThatEnds() {
+        progress.addAppliedBytes(BYTES);
+        applyTo(109, 0);
+        assertThat(asked).isZero();
+        flushed.completeExceptionally(new IllegalStateException("the disk is full"));
         assertThat(asked).isOne();
     }
 

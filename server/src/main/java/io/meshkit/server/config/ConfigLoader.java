@@ -149,7 +149,7 @@ public final class ConfigLoader {
         } else if (setting.standard() == null) {
             problems.add(key + ": must be given. " + setting.meaning());
         } else {
-            values.put(key, new Raw(setting.standard(), "default"));
+            values.put(key, new Raw(setting.standard(), Raw.DEFAULT));
         }
     }
 

@@ -38,6 +38,10 @@ public final class Effective {
         return Boolean.parseBoolean(text(key));
     }
 
+    boolean isDefault(String key) {
+        return raw(key).origin().equals(Raw.DEFAULT);
+    }
+
     /** An absolute path. */
     Path path(String key) {
         return directory.resolve(text(key)).normalize();

@@ -99,6 +99,14 @@ final class RaftSettings {
                             "Log entries between two snapshots.")
                     .hazard("high: long replay at start; low: frequent flushes"),
             number(
+                            "raft.snapshot-threshold-bytes",
+                            "bytes",
+                            2 * MIB,
+                            KIB,
+                            1024L * 1024 * MIB,
+                            "The same in bytes, for a snapshot at most every 30 s.")
+                    .hazard("high: long replay after a crash"),
+            number(
                     "raft.snapshot-interval-ms",
                     "ms",
                     600_000,
@@ -113,6 +121,14 @@ final class RaftSettings {
                             1_000_000_000,
                             "Log entries kept for members that lag.")
                     .zero("none: a member that lags at all fetches a checkpoint"),
+            number(
+                            "raft.log-bytes-kept",
+                            "bytes",
+                            128 * MIB,
+                            MIB,
+                            1024L * 1024 * MIB,
+                            "Fewer are kept if they are this large, unless only their number is set.")
+                    .hazard("high: a long start, which reads all of the log"),
             number(
                             "raft.log-entries-held-max",
                             "entries",
@@ -152,7 +168,16 @@ final class RaftSettings {
                         ms(values, "snapshot-interval"),
                         values.number("raft.log-entries-kept"),
                         values.number("raft.log-entries-held-max"),
-                        values.number("raft.log-segment-bytes-max")));
+                        values.number("raft.log-segment-bytes-max"),
+                        values.number("raft.snapshot-threshold-bytes"),
+                        logBytesKept(values)));
+    }
+
+    /** Who has asked for a number of entries gets it. */
+    private static long logBytesKept(Effective values) {
+        return values.isDefault("raft.log-bytes-kept") && !values.isDefault("raft.log-entries-kept")
+                ? Long.MAX_VALUE
+                : values.number("raft.log-bytes-kept");
     }
 
     private static RaftTimeouts timeouts(Effective values, List<String> problems) {

@@ -44,6 +44,21 @@ class ServerConfigTest {
         assertThat(config.log()).isEqualTo(new ServerConfig.Log("info", directory.resolve("log"), 64L << 20, 8));
     }
 
+    @Test
+    void load_onlyTheEntriesKeptAreSet_theirSizeIsNoLimit() throws Exception {
+        assertThat(logBytesKept("log-entries-kept: 500000")).isEqualTo(Long.MAX_VALUE);
+        assertThat(logBytesKept("log-entries-kept: 500000, log-bytes-kept: 134217728"))
+                .isEqualTo(128L << 20);
+        assertThat(logBytesKept("log-bytes-kept: 1048576")).isEqualTo(1L << 20);
+    }
+
+    private long logBytesKept(String settings) throws Exception {
+        return load(ConfigFiles.MINIMAL + "raft: {" + settings + "}\n")
+                .raft()
+                .snapshots()
+                .logBytesKept();
+    }
+
     private static String jwt(String settings) {
         return ConfigFiles.MINIMAL + "authentication: {jwt: {" + settings + "}}\n";
     }
