@@ -21,6 +21,11 @@ public final class StateRows {
 
     private StateRows() {}
 
+    /** The view, which must not change meanwhile, with its state row parsed only once. */
+    public static StoreView once(StoreView view) {
+        return knowing(view, read(view));
+    }
+
     /** The view, which must not change meanwhile, with its state row at hand: every read needs it. */
     public static StoreView knowing(StoreView view, StateRow state) {
         return new Known(view, state);

@@ -36,10 +36,6 @@ class StateRowsTest {
         }
     };
 
-    private static StoreView knowing(StoreView view) {
-        return StateRows.knowing(view, StateRows.read(view));
-    }
-
     private void write(long revision) {
         WriteBatch batch = new WriteBatch();
         batch.put(
@@ -51,10 +47,10 @@ class StateRowsTest {
     }
 
     @Test
-    void knowing_readsTheStateRowOnce_andShowsWhatTheViewShows() {
+    void once_readsTheStateRowOnce_andShowsWhatTheViewShows() {
         write(7);
 
-        StoreView view = knowing(counted);
+        StoreView view = StateRows.once(counted);
 
         assertThat(StateRows.read(view)).isEqualTo(StateRows.read(store));
         assertThat(StateRows.read(view).getRevision()).isEqualTo(7);
@@ -69,14 +65,14 @@ class StateRowsTest {
     }
 
     @Test
-    void knowing_ofAnEmptyStore_isRevisionZero() {
-        assertThat(StateRows.read(knowing(store)).getRevision()).isZero();
+    void once_ofAnEmptyStore_isRevisionZero() {
+        assertThat(StateRows.read(StateRows.once(store)).getRevision()).isZero();
     }
 
     @Test
-    void knowing_underAPastView_thePastCounts() {
+    void once_underAPastView_thePastCounts() {
         write(7);
-        Overlay past = new Overlay(knowing(store));
+        Overlay past = new Overlay(StateRows.once(store));
         StateRows.putRevision(past, StateRows.read(past), 3);
 
         assertThat(StateRows.read(past).getRevision()).isEqualTo(3);
