@@ -85,7 +85,10 @@ final class ClientLoops {
     static void receiveInBundles(Channel socket) {
         if (socket instanceof EpollDatagramChannel epoll) {
             try {
-                epoll.config().setUdpGro(true).setRecvByteBufAllocator(new FixedRecvByteBufAllocator(BUNDLE_BYTES_MAX));
+                // By itself a new allocator would end each round of reading after one packet.
+                var buffers = new FixedRecvByteBufAllocator(BUNDLE_BYTES_MAX)
+                        .maxMessagesPerRead(epoll.metadata().defaultMaxMessagesPerRead());
+                epoll.config().setUdpGro(true).setRecvByteBufAllocator(buffers);
             } catch (ChannelException e) {
                 // Linux before 5.0, or a sandbox: the packets come one by one.
             }
