@@ -21,6 +21,7 @@ import io.omnirelay.transport.TransportEvents.RequestSummary;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.grpc.InteropFixture;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -54,8 +55,12 @@ class Http3LoadTest {
     @ParameterizedTest
     @CsvSource({"1, 1000", "200, 5"})
     void thousandStreams_waitTogether_allAnswered_memoryBounded(int connections, int streams) throws Exception {
-        TransportLimits limits =
-                TransportLimits.builder().streamsPerConnectionMax(1_000).build();
+        // A handshake that is given up on a busy machine would be made again, and counted twice.
+        Duration patience = Duration.ofNanos(PATIENCE_NANOS);
+        TransportLimits limits = TransportLimits.builder()
+                .streamsPerConnectionMax(1_000)
+                .handshakeTimeout(patience)
+                .build();
         long before = directBytes();
         List<Http3Channel> channels = new ArrayList<>();
         try (LibraryFixture library = new LibraryFixture(limits)) {
@@ -63,6 +68,8 @@ class Http3LoadTest {
             for (int i = 0; i < connections; i++) {
                 Http3Channel channel = Http3Channel.builder("localhost", library.server.httpsPort())
                         .tls(TestPki.anonymous())
+                        .connectTimeout(patience)
+                        .silenceTimeout(patience)
                         .build();
                 channels.add(channel);
                 for (int j = 0; j < streams; j++) {

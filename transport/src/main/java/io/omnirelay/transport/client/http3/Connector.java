@@ -62,12 +62,7 @@ final class Connector {
             Supplier<Connection> connected,
             Consumer<Http3ConnectException> failed) {
         Connector connector = new Connector(settings, loop, connected, failed);
-        try {
-            // Resolving a name blocks.
-            ClientLoops.callbacks().execute(connector::resolve);
-        } catch (RejectedExecutionException e) {
-            loop.execute(() -> failed.accept(ConnectFailures.of(e)));
-        }
+        connector.offLoop(connector::resolve);
         return connector;
     }
 
@@ -90,20 +85,42 @@ final class Connector {
         }
     }
 
-    private void resolve() {
+    /** For steps that block: the event loop serves other connections, too. */
+    private void offLoop(Runnable step) {
         try {
-            InetAddress[] addresses = InetAddress.getAllByName(settings.host());
-            loop.execute(() -> attempt(addresses, 0));
-        } catch (UnknownHostException e) {
-            loop.execute(() -> failed.accept(ConnectFailures.of(e)));
+            ClientLoops.callbacks().execute(step);
+        } catch (RejectedExecutionException e) {
+            giveUp(e);
         }
     }
 
-    private void attempt(InetAddress[] addresses, int index) {
+    private void giveUp(Throwable cause) {
+        loop.execute(() -> failed.accept(ConnectFailures.of(cause)));
+    }
+
+    private void resolve() {
+        try {
+            prepare(InetAddress.getAllByName(settings.host()), 0);
+        } catch (UnknownHostException e) {
+            giveUp(e);
+        }
+    }
+
+    /** Blocks: for each codec quiche parses all of the system's authorities, though Netty does not use them. */
+    private void prepare(InetAddress[] addresses, int index) {
+        try {
+            ChannelHandler codec = codec();
+            loop.execute(() -> attempt(addresses, index, codec));
+        } catch (RuntimeException e) {
+            giveUp(e);
+        }
+    }
+
+    private void attempt(InetAddress[] addresses, int index, ChannelHandler codec) {
         InetSocketAddress remote = new InetSocketAddress(addresses[index], settings.port());
         Attempt attempt = new Attempt(cause -> {
             if (index + 1 < addresses.length && !aborted) {
-                attempt(addresses, index + 1);
+                offLoop(() -> prepare(addresses, index + 1));
             } else {
                 failed.accept(ConnectFailures.of(cause));
             }
@@ -118,7 +135,7 @@ final class Connector {
                     @Override
                     protected void initChannel(Channel channel) {
                         ClientLoops.receiveInBundles(channel);
-                        channel.pipeline().addLast(attempt.liveness, codec(), attempt);
+                        channel.pipeline().addLast(attempt.liveness, codec, attempt);
                     }
                 })
                 .connect(remote);
