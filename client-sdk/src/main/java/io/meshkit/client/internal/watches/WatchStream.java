@@ -15,7 +15,9 @@ import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.v1.WatchResponse;
+import io.meshkit.v1.WatchShardsRequest;
 import io.omnirelay.transport.DowngradeHeader;
+import io.omnirelay.transport.Heartbeat;
 import io.omnirelay.transport.NegotiatedTransport;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -35,6 +37,8 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
             Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> DOWNGRADE =
             Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
+
+    private static final Duration OWNER_HEARTBEAT = Duration.ofMillis(400);
 
     /** What has arrived: a message, or the end. */
     record Arrival(
@@ -72,7 +76,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
             headers.put(DOWNGRADE, downgrade.reason().label());
         }
         try {
-            ClientCall<Q, WatchResponse> made = chosen.channel().newCall(method, CallOptions.DEFAULT);
+            ClientCall<Q, WatchResponse> made = chosen.channel().newCall(method, options(request));
             call = made;
             made.start(this, headers);
             made.request(ReadAhead.FIRST);
@@ -81,6 +85,16 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
         } catch (RuntimeException e) {
             onClose(Status.INTERNAL.withDescription(String.valueOf(e)).withCause(e), new Metadata());
         }
+    }
+
+    /**
+     * While an owner's watch waits at a node that was killed, nobody works on the shards that it is given. Other watches are
+     * too many to have a heartbeat each.
+     */
+    static CallOptions options(Message request) {
+        boolean ofOwner = request instanceof WatchShardsRequest shards
+                && !shards.getOwnerNodeId().isEmpty();
+        return ofOwner ? CallOptions.DEFAULT.withOption(Heartbeat.INTERVAL, OWNER_HEARTBEAT) : CallOptions.DEFAULT;
     }
 
     /** Waits for the next message, or the end. @return null if the time was over first */

@@ -24,11 +24,16 @@ final class ConnectFailures {
         return new Http3ConnectException(kind, words(kind, cause), cause);
     }
 
+    /** The host says that nobody listens on the port. */
+    static boolean isRefusal(Throwable cause) {
+        return cause instanceof PortUnreachableException || cause instanceof ConnectException;
+    }
+
     private static Kind kind(Throwable cause) {
         if (cause instanceof UnknownHostException) {
             return Kind.UNKNOWN_HOST;
         }
-        if (cause instanceof PortUnreachableException || cause instanceof ConnectException) {
+        if (isRefusal(cause)) {
             return Kind.REFUSED;
         }
         String message = String.valueOf(cause.getMessage()).toUpperCase(Locale.ROOT);

@@ -240,7 +240,7 @@ final class Connector {
             // The port is closed. On a connection that stands that may be a passing thing: it has to prove itself.
             fail(cause);
             if (connection != null) {
-                connection.suspect();
+                connection.suspect(cause);
             }
         }
     }

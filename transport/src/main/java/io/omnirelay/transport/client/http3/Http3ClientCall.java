@@ -18,12 +18,14 @@ import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import io.netty.handler.codec.http3.DefaultHttp3Headers;
 import io.netty.handler.codec.http3.Http3Headers;
+import io.omnirelay.transport.Heartbeat;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
 import io.omnirelay.transport.grpc.wire.MessageReader;
 import io.omnirelay.transport.grpc.wire.MessageWriter;
 import io.omnirelay.transport.rest.SerialExecutor;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -219,6 +221,11 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     }
 
     // --- the event loop
+
+    @Nullable
+    Duration heartbeat() {
+        return options.getOption(Heartbeat.INTERVAL);
+    }
 
     boolean waitsForReady() {
         return options.isWaitForReady();
