@@ -14,6 +14,7 @@ import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
 import io.meshkit.jepsen.history.Operation;
 import io.meshkit.jepsen.report.Report;
+import io.meshkit.jepsen.report.TestInfo;
 import io.meshkit.v1.Scenario;
 import io.meshkit.v1.ScenarioObjectives;
 import io.meshkit.v1.SuiteResult;
@@ -68,9 +69,14 @@ final class Judge {
         if (faults.size() < scenario.getStepsCount() && result.getReasonsCount() == 0) {
             find(SUITE_VERDICT_UNKNOWN, "only " + faults.size() + " of its steps had their turn");
         }
-        measure(
-                History.read(directory.resolve(Report.HISTORY)),
-                Duration.ofSeconds(run.get("timeLimitSeconds").getAsLong()));
+        measure(History.read(directory.resolve(Report.HISTORY)), load(run));
+    }
+
+    /** The history begins with the lead-in, and the time limit after it. */
+    static Duration load(JsonObject run) {
+        JsonElement leadIn = run.getAsJsonObject("settings").get(TestInfo.LEAD_IN_SECONDS);
+        return Duration.ofSeconds(run.get("timeLimitSeconds").getAsLong())
+                .plusMillis(leadIn == null ? 0 : Math.round(leadIn.getAsDouble() * 1_000));
     }
 
     private static String text(JsonElement object, String member) {

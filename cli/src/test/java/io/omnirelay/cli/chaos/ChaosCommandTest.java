@@ -105,6 +105,13 @@ class ChaosCommandTest {
     }
 
     @Test
+    void objectives_holdForTheLeadInAndTheWholeTimeLimit() {
+        String run = "{\"timeLimitSeconds\": 20, \"settings\": {\"leadInSeconds\": \"6.5\"}}";
+
+        assertThat(Judge.load(JsonParser.parseString(run).getAsJsonObject())).isEqualTo(Duration.ofMillis(26_500));
+    }
+
+    @Test
     void report_gates_compares_andNotifies() throws Exception {
         assertThat(run("chaos", "report", file("0/r.yaml", "results: [{id: a, verdict: skipped}]"))
                         .exitCode())

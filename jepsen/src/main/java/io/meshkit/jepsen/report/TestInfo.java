@@ -34,6 +34,8 @@ public record TestInfo(
         String command,
         List<Skipped> skipped,
         SequencedMap<String, String> settings) {
+    /** Among the settings: for how long the history has operations before the time limit begins. */
+    public static final String LEAD_IN_SECONDS = "leadInSeconds";
 
     /** Something that this machine cannot do. */
     public record Skipped(String what, String why) {}

@@ -18,6 +18,7 @@ import io.meshkit.jepsen.report.Fault;
 import io.meshkit.jepsen.report.Leader;
 import io.meshkit.jepsen.report.Report;
 import io.meshkit.jepsen.report.RunResult;
+import io.meshkit.jepsen.report.TestInfo;
 import io.meshkit.jepsen.workload.Plan;
 import io.meshkit.jepsen.workload.Workload;
 import io.meshkit.jepsen.workload.Workloads;
@@ -113,6 +114,7 @@ final class Run {
                 }
                 workers.start();
                 applications.start(options.out().resolve(Remains.QUORUM), options.first());
+                leadIn(load);
                 faults = new ArrayList<>(hurt(load, schedule, arena, recorder));
                 faults.addAll(finish(arena));
                 judgements.addAll(applications.finish());
@@ -166,6 +168,12 @@ final class Run {
         }
     }
 
+    private void leadIn(Load load) throws InterruptedException {
+        String seconds = String.format(Locale.ROOT, "%.1f", LeadIn.run(load, options.rate()));
+        noted.put(TestInfo.LEAD_IN_SECONDS, seconds);
+        out.println("lead-in: " + load.completed() + " operations in " + seconds + " s");
+    }
+
     private List<Fault> hurt(Load load, Schedule schedule, Arena arena, HistoryWriter history)
             throws IOException, InterruptedException {
         out.printf(
@@ -181,10 +189,11 @@ final class Run {
         long limitNanos = TimeUnit.SECONDS.toNanos(options.timeLimitSeconds());
         Pacer pacer = new Pacer(options.rate(), limitNanos, limitNanos / LATE_SHARE, System::nanoTime);
         long startNanos = System.nanoTime();
+        long before = load.completed();
         Thread meter = Thread.ofPlatform().name("meter").start(() -> {
             try {
                 TimeUnit.MILLISECONDS.sleep(quietMs);
-                judgements.add(RunChecks.rate(load.completed(), quietMs / 1000.0, options.rate()));
+                judgements.add(RunChecks.rate(load.completed() - before, quietMs / 1000.0, options.rate()));
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
             }
@@ -201,7 +210,7 @@ final class Run {
             out.printf(
                     Locale.ROOT,
                     "%d operations done in %.1f s; %.0f were planned%n",
-                    load.completed(),
+                    load.completed() - before,
                     seconds,
                     options.rate() * options.timeLimitSeconds());
             return faults.finish();
