@@ -102,6 +102,10 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         Integer largest = options.getMaxInboundMessageSize();
         this.reader = new MessageReader(largest == null ? settings.messageBytesMax() : largest);
         this.compressor = compressor(options.getCompressor());
+        Duration heartbeat = options.getOption(Heartbeat.INTERVAL);
+        if (heartbeat != null && heartbeat.compareTo(Duration.ZERO) <= 0) {
+            throw new IllegalArgumentException("the interval of a heartbeat must be positive: " + heartbeat);
+        }
         Deadline inherited = context.getDeadline();
         Deadline own = options.getDeadline();
         this.deadline = own == null ? inherited : inherited == null ? own : own.minimum(inherited);

@@ -78,6 +78,15 @@ class WatchdogTest {
     }
 
     @Test
+    void heartbeat_withoutAnInterval_isRefused() {
+        CallOptions options = CallOptions.DEFAULT.withOption(Heartbeat.INTERVAL, Duration.ZERO);
+
+        assertThatThrownBy(() -> channel.newCall(InteropServiceGrpc.getUnaryCallMethod(), options))
+                .isInstanceOf(IllegalArgumentException.class)
+                .hasMessageContaining("must be positive");
+    }
+
+    @Test
     void proof_growsWithTheRoundTrip_upToHalfASecond() {
         assertThat(Watchdog.proof(Duration.ofMillis(1))).hasMillis(103);
         assertThat(Watchdog.proof(Duration.ofMillis(80))).hasMillis(340);
