@@ -55,6 +55,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
     private final ChannelSettings settings;
     private final MethodDescriptor<Q, R> method;
     private final CallOptions options;
+    private final @Nullable Duration heartbeat;
     private final Context context = Context.current();
     private final Context.CancellationListener contextCancelled = this::contextCancelled;
     private final SerialExecutor serial;
@@ -102,7 +103,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         Integer largest = options.getMaxInboundMessageSize();
         this.reader = new MessageReader(largest == null ? settings.messageBytesMax() : largest);
         this.compressor = compressor(options.getCompressor());
-        Duration heartbeat = options.getOption(Heartbeat.INTERVAL);
+        this.heartbeat = options.getOption(Heartbeat.INTERVAL);
         if (heartbeat != null && heartbeat.compareTo(Duration.ZERO) <= 0) {
             throw new IllegalArgumentException("the interval of a heartbeat must be positive: " + heartbeat);
         }
@@ -228,7 +229,7 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
 
     @Nullable
     Duration heartbeat() {
-        return options.getOption(Heartbeat.INTERVAL);
+        return heartbeat;
     }
 
     boolean waitsForReady() {
