@@ -15,6 +15,7 @@
 
   <properties>
     <it.forks>${it.forks.many}</it.forks>
+    <build.started>${maven.build.timestamp}</build.started>
   </properties>
 
   <dependencies>
@@ -99,12 +100,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- For the check of the arrows. -->
-      <groupId>io.meshkit</groupId>
-      <artifactId>meshkit-registry-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>
       <scope>test</scope>
@@ -151,84 +146,19 @@
         </configuration>
       </plugin>
 
-      <!-- The distribution: target/dist/{bin,lib}. Old jars are removed, never overwritten: a server that runs from
-           them keeps the files it has open, and no version stays on the class path beside the next. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-clean-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>empty-dist</id>
-            <phase>prepare-package</phase>
-            <goals>
-              <goal>clean</goal>
-            </goals>
-            <configuration>
-              <excludeDefaultDirectories>true</excludeDefaultDirectories>
-              <filesets>
-                <fileset>
-                  <directory>${project.build.directory}/dist</directory>
-                </fileset>
-              </filesets>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>dist-libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <outputDirectory>${project.build.directory}/dist/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <id>dist-ours</id>
+            <id>dist</id>
             <phase>package</phase>
             <goals>
               <goal>run</goal>
             </goals>
             <configuration>
               <target>
-                <!-- An AOT cache takes no classes of signed jars, and each start would verify them. -->
-                <macrodef name="unsign">
-                  <attribute name="jar"/>
-                  <sequential>
-                    <move file="${project.build.directory}/dist/lib/@{jar}" tofile="${project.build.directory}/signed.zip"/>
-                    <jar destfile="${project.build.directory}/dist/lib/@{jar}" modificationtime="${ant.time}">
-                      <zipfileset src="${project.build.directory}/signed.zip" excludes="META-INF/*.SF,META-INF/*.*SA,META-INF/*.EC"/>
-                      <manifest>
-                        <attribute name="Created-By" value="Apache Ant"/>
-                        <attribute name="Multi-Release" value="true"/>
-                      </manifest>
-                    </jar>
-                  </sequential>
-                </macrodef>
-                <unsign jar="bcpkix-jdk18on-${bouncycastle.version}.jar"/>
-                <unsign jar="bcprov-jdk18on-${bouncycastle.version}.jar"/>
-                <unsign jar="bcutil-jdk18on-${bouncycastle.version}.jar"/>
-                <move file="${project.build.directory}/dist/lib/api-${envoy-api.version}.jar" tofile="${project.build.directory}/envoy.zip"/>
-                <zip destfile="${project.build.directory}/dist/lib/api-${envoy-api.version}.jar" modificationtime="${ant.time}">
-                  <zipfileset src="${project.build.directory}/envoy.zip" includesfile="${maven.multiModuleProjectDirectory}/server/envoy-classes.txt"/>
-                </zip>
-                <copy file="${project.build.directory}/${project.build.finalName}.jar" todir="${project.build.directory}/dist/lib"/>
-                <copy file="${maven.multiModuleProjectDirectory}/omnirelay" todir="${project.build.directory}/dist/bin"/>
-                <chmod file="${project.build.directory}/dist/bin/omnirelay" perm="755"/>
-                <!-- Dated at the start of the build: a source that changes meanwhile makes the result stale. -->
-                <touch file="${project.build.directory}/dist/.built" datetime="${maven.build.timestamp}" pattern="yyyy-MM-dd'T'HH:mm:ssX"/>
+                <ant antfile="${project.basedir}/src/main/dist/assemble.xml" inheritRefs="true"/>
               </target>
             </configuration>
           </execution>
@@ -243,7 +173,7 @@
               <target xmlns:unless="ant:unless">
                 <sequential unless:true="${skipTests}">
                   <exec executable="${project.build.directory}/dist/bin/omnirelay" failonerror="true" unless:true="${skipITs}">
-                    <arg line="quorum train"/>
+                    <arg line="quorum train --if-stale"/>
                   </exec>
                 </sequential>
               </target>
@@ -255,6 +185,24 @@
   </build>
 
   <profiles>
+    <!-- In a profile, so that a build without tests does not have to build this module. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>maven.test.skip</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <!-- ArchitectureTest checks its dependencies too. -->
+          <groupId>io.meshkit</groupId>
+          <artifactId>meshkit-registry-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <profile>
       <id>packages</id>
       <build>
