@@ -1,39 +1,88 @@
 package io.meshkit.process;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.IntStream;
 
 /**
- * Ports on which nobody listens. Choose them below those that the system gives to outgoing connections (32,768 on Linux): such a
- * connection could take the port before the node starts, or while it is down.
+ * Finds loopback ports that are free for both TCP and UDP. Thread-safe.
+ *
+ * <p>A port looks free until its node has started, and again while the node is down. So a JVM hands out a port a second
+ * time only when the rest of its range is used up, and JVMs that run at the same time need different ranges. Choose a
+ * range below the ports that the system gives to outgoing connections (from 32,768 on Linux).
  */
 public final class FreePorts {
-    /** Whoever runs at the same time begins that much higher or lower. */
+    /** The number of ports in a range: a search covers {@code [from, from + RANGE)}. */
     public static final int RANGE = 2_000;
+
+    /** Searches begin at this offset, so that two builds on one machine rarely choose the same ports. */
+    private static final int START = ThreadLocalRandom.current().nextInt(RANGE);
+
+    private static final BitSet HANDED_OUT = new BitSet();
 
     private FreePorts() {}
 
-    /** Different ports from {@code from} on: each is held until the last one has been found. */
-    public static List<Integer> find(int count, int from) throws IOException {
-        List<ServerSocket> held = new ArrayList<>();
-        try {
-            while (held.size() < count) {
-                int port = ThreadLocalRandom.current().nextInt(from, from + RANGE);
-                try {
-                    held.add(new ServerSocket(port, 1, InetAddress.getByName("127.0.0.1")));
-                } catch (IOException taken) {
-                    // Try another one.
-                }
-            }
-            return held.stream().map(ServerSocket::getLocalPort).toList();
-        } finally {
-            for (ServerSocket socket : held) {
-                socket.close();
-            }
+    /**
+     * Reserves different ports of the range that begins at {@code from}.
+     *
+     * @throws IOException if the range does not have that many free ports
+     */
+    public static synchronized List<Integer> find(int count, int from) throws IOException {
+        List<Integer> ports = new ArrayList<>();
+        while (ports.size() < count) {
+            ports.add(reserve(1, from, ports));
+        }
+        return List.copyOf(ports);
+    }
+
+    /**
+     * Reserves consecutive ports of the range that begins at {@code from}. {@code quorum up --base-port} needs 10 for
+     * each node, and 100 for each region.
+     *
+     * @return the first port of the block
+     * @throws IOException if the range has no free block of that size
+     */
+    public static synchronized int block(int size, int from) throws IOException {
+        return reserve(size, from, List.of());
+    }
+
+    /** @param kept ports that stay reserved even if the range is used up */
+    private static int reserve(int size, int from, List<Integer> kept) throws IOException {
+        OptionalInt found = search(size, from);
+        if (found.isEmpty()) {
+            HANDED_OUT.clear(from, from + RANGE);
+            kept.forEach(HANDED_OUT::set);
+            found = search(size, from);
+        }
+        int first = found.orElseThrow(
+                () -> new IOException("there are not enough free ports from " + from + " to " + (from + RANGE - 1)));
+        HANDED_OUT.set(first, first + size);
+        return first;
+    }
+
+    private static OptionalInt search(int size, int from) {
+        return IntStream.range(0, RANGE)
+                .map(step -> from + (START + step) % RANGE)
+                .filter(first -> first + size <= from + RANGE)
+                .filter(first -> HANDED_OUT.get(first, first + size).isEmpty())
+                .filter(first -> IntStream.range(first, first + size).allMatch(FreePorts::isFree))
+                .findFirst();
+    }
+
+    private static boolean isFree(int port) {
+        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
+        try (ServerSocket tcp = new ServerSocket(port, 1, loopback);
+                DatagramSocket udp = new DatagramSocket(port, loopback)) {
+            return tcp.isBound() && udp.isBound();
+        } catch (IOException taken) {
+            return false;
         }
     }
 }
