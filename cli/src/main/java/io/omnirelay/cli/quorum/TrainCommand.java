@@ -1,5 +1,8 @@
 package io.omnirelay.cli.quorum;
 
+import static java.nio.file.StandardOpenOption.CREATE;
+import static java.nio.file.StandardOpenOption.WRITE;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.AotCache;
@@ -11,11 +14,14 @@ import io.omnirelay.cli.mesh.Without;
 import io.omnirelay.cli.output.FileTrouble;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.AccessMode;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -58,11 +64,30 @@ final class TrainCommand implements Callable<Integer> {
                         "there is no installation to make a cache for",
                         "Run it by the launcher script omnirelay."));
         AotCache commandLine = installation.aotCache(Installation.COMMAND_LINE).orElseThrow();
-        if (ifStale && server.isCurrent() && commandLine.isCurrent()) {
+        BooleanSupplier isDone = () -> ifStale && server.isCurrent() && commandLine.isCurrent();
+        if (isDone.getAsBoolean()) {
             return 0;
         }
         Path made = Layout.directoryOf(server.file());
         requireWritable(made);
+        Optional<String> sources = server.sources().describe();
+        // The launcher trains in the background, so another training may be running.
+        try (FileChannel lock = FileChannel.open(made.resolve(".lock"), CREATE, WRITE)) {
+            lock.lock();
+            if (!server.sources().describe().equals(sources)) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "the jars changed while this command waited for another training",
+                        "Run it again.");
+            }
+            if (!isDone.getAsBoolean()) {
+                train(installation, server, commandLine, made);
+            }
+        }
+        return 0;
+    }
+
+    private void train(Installation installation, AotCache server, AotCache commandLine, Path made) throws IOException {
         // The recorded programs must not use the old caches.
         server.remove();
         commandLine.remove();
@@ -71,6 +96,11 @@ final class TrainCommand implements Callable<Integer> {
         CommandLineJar.make(commandLine.sources().library(), Installation.commandLineJar(commandLine));
         NativeLibraries.unpack(server.sources().library(), commandLine.nativeLibraries());
         Path work = Files.createTempDirectory("omnirelay-train");
+        // The nodes have sessions of their own, so a signal that ends this process would leave them running.
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly),
+                        "stop-training"));
         try {
             new Training(
                             installation,
@@ -86,7 +116,6 @@ final class TrainCommand implements Callable<Integer> {
                 .out()
                 .println("Made the caches in " + server.file().getParent() + ": "
                         + (Files.size(server.file()) + Files.size(commandLine.file()) >> 20) + " MiB");
-        return 0;
     }
 
     private static void requireWritable(Path directory) {
