@@ -25,7 +25,7 @@ done
 
 # Puts these modules, and what they need, into the local Maven repository.
 install_modules() {
-    mvn -B -ntp -q -DskipTests -Dspotless.check.skip=true -pl "$1" -am install >"$work/install.log" 2>&1
+    mvn -B -ntp -q -Dquick -Dmaven.test.skip=true -pl "$1" -am install >"$work/install.log" 2>&1
 }
 
 # The first of 30 ranges of ports in which nobody answers: for three nodes, and six applications from 30 on.

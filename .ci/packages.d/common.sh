@@ -56,7 +56,7 @@ need() {
 
 # make_packages OPTION…: in the checkout that is the current directory.
 make_packages() {
-    mvn -B -ntp -q -T 2 -Ppackages -Dmaven.test.skip=true -pl deploy/packages -am "$@" package
+    mvn -B -ntp -q -Dquick -Ppackages -Dmaven.test.skip=true -pl deploy/packages -am "$@" package
 }
 
 # From here on, `offline COMMAND…` runs in a network that has only a loopback, with every port free.
