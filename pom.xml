@@ -69,13 +69,24 @@
     <!-- Tests: heap of one fork, and a hook for extra JVM flags (-Dtest.jvm.args=...). A test JVM lives for a minute or
          two: the quick compiler alone, the plainest collector and, on Linux, large pages cost it the least processor time. -->
     <test.heap>1g</test.heap>
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
+    <!-- On two cores the common pool has one thread, which a blocked test would keep from all other tests. -->
+    <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.pool>
     <test.jvm.args/>
-    <!-- Test JVMs beside each other for the *IT classes of a module. They mostly wait: for elections, leases, expiries. -->
-    <it.forks>1</it.forks>
-    <!-- What modules that profit from it set it to: Maven reads the test classes itself then, which takes a JDK that can. -->
-    <it.forks.many>1</it.forks.many>
-    <it.order>alphabetical</it.order>
+    <!-- Test classes of a module that run at the same time, in one JVM. They mostly wait for elections, leases and timeouts. -->
+    <test.parallelism>4</test.parallelism>
+    <it.parallelism>3</it.parallelism>
+    <junit.parameters>
+      junit.jupiter.execution.parallel.enabled = true
+      junit.jupiter.execution.parallel.mode.default = same_thread
+      junit.jupiter.execution.parallel.mode.classes.default = concurrent
+      junit.jupiter.execution.parallel.config.strategy = fixed
+      junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
+      jqwik.reporting.onlyfailures = true
+      jqwik.database = target/jqwik-database
+    </junit.parameters>
+    <!-- The JUnit tag expression that selects the *IT classes of a tier (docs/development.md). -->
+    <it.tier>core</it.tier>
     <!-- What javadoc must find right. Comments may be missing: house style. -->
     <javadoc.lint>all,-missing</javadoc.lint>
     <flatten.mode>ossrh</flatten.mode>
@@ -771,13 +782,20 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
         <configuration>
-          <argLine>-Xmx${test.heap} ${test.jvm} ${jvm.flags} ${test.jvm.args}</argLine>
+          <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${jvm.flags} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <includes>
             <include>**/*Test.java</include>
             <include>**/*Properties.java</include>
             <include>**/*Contract.java</include>
           </includes>
+          <properties>
+            <configurationParameters>
+              ${junit.parameters}
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.parallelism}
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.parallelism}
+            </configurationParameters>
+          </properties>
         </configuration>
       </plugin>
 
@@ -786,12 +804,16 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
         <configuration>
-          <!-- Forks, numbered from 1, choose ports apart from each other. -->
-          <argLine>-Xmx${test.heap} ${test.jvm} ${jvm.flags} -Dit.fork=${surefire.forkNumber} ${test.jvm.args}</argLine>
+          <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${jvm.flags} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
-          <forkCount>${it.forks}</forkCount>
-          <!-- Each fork takes the next class when it has done one: the longest are to come first. -->
-          <runOrder>${it.order}</runOrder>
+          <groups>${it.tier}</groups>
+          <properties>
+            <configurationParameters>
+              ${junit.parameters}
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${it.parallelism}
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${it.parallelism}
+            </configurationParameters>
+          </properties>
           <includes>
             <include>**/*IT.java</include>
           </includes>
@@ -871,7 +893,9 @@
         </property>
       </activation>
       <properties>
-        <errorprone.options>-XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:DoNotCallSuggester:OFF -Xep:NonApiType:OFF -Xep:ArrayRecordComponent:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</errorprone.options>
+        <!-- Warnings fail no build and take 40% of the analysis. -Derrorprone.warnings= shows them. -->
+        <errorprone.warnings>-XepDisableAllWarnings</errorprone.warnings>
+        <errorprone.options>${errorprone.warnings} -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/generated-(test-)?sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:MissingSummary:OFF -Xep:DoNotCallSuggester:OFF -Xep:NonApiType:OFF -Xep:ArrayRecordComponent:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</errorprone.options>
       </properties>
       <build>
         <plugins>
@@ -923,7 +947,7 @@
                 <configuration>
                   <compilerArgs combine.children="append">
                     <!-- Without NullAway, because null is a legal input of a test. -->
-                    <arg>-Xplugin:ErrorProne ${errorprone.options} -XepDisableAllWarnings -Xep:NullAway:OFF</arg>
+                    <arg>-Xplugin:ErrorProne ${errorprone.options} -Xep:NullAway:OFF</arg>
                   </compilerArgs>
                 </configuration>
               </execution>
@@ -941,15 +965,13 @@
                   <goal>run</goal>
                 </goals>
                 <configuration>
-                  <target xmlns:unless="ant:unless">
-                    <fileset id="compiled" dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class" erroronmissingdir="false"/>
-                    <uptodate property="analyzed" targetfile="${project.build.directory}/analyzed">
-                      <srcresources>
-                        <fileset refid="compiled"/>
-                      </srcresources>
-                    </uptodate>
-                    <delete unless:set="analyzed">
-                      <fileset refid="compiled"/>
+                  <target>
+                    <delete>
+                      <fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class" erroronmissingdir="false">
+                        <depend targetdir="${project.build.directory}" granularity="0">
+                          <mergemapper to="analyzed"/>
+                        </depend>
+                      </fileset>
                     </delete>
                   </target>
                 </configuration>
@@ -1082,13 +1104,37 @@
         </plugins>
       </build>
     </profile>
+    <!-- The second tier: the *IT classes that a plain `mvn verify` leaves out, and nothing that it has done. -->
     <profile>
-      <id>forks</id>
+      <id>processes</id>
+      <properties>
+        <it.tier>!core</it.tier>
+        <enforcer.skip>true</enforcer.skip>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <spotless.check.skip>true</spotless.check.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!-- A test that is named with -Dit.test runs, whatever its tier. -->
+    <profile>
+      <id>named-process-tests</id>
       <activation>
-        <jdk>[25,)</jdk>
+        <property>
+          <name>it.test</name>
+        </property>
       </activation>
       <properties>
-        <it.forks.many>2</it.forks.many>
+        <it.tier/>
       </properties>
     </profile>
     <!-- The formatter parses with the JVM that runs Maven, and only a current one reads Java 25. -->

@@ -14,7 +14,6 @@
   <name>OmniRelay command line and distribution</name>
 
   <properties>
-    <it.forks>${it.forks.many}</it.forks>
     <build.started>${maven.build.timestamp}</build.started>
   </properties>
 
@@ -162,23 +161,6 @@
               </target>
             </configuration>
           </execution>
-          <execution>
-            <!-- The tests start many nodes: from the cache, as users do, and much sooner. -->
-            <id>dist-caches</id>
-            <phase>pre-integration-test</phase>
-            <goals>
-              <goal>run</goal>
-            </goals>
-            <configuration>
-              <target xmlns:unless="ant:unless">
-                <sequential unless:true="${skipTests}">
-                  <exec executable="${project.build.directory}/dist/bin/omnirelay" failonerror="true" unless:true="${skipITs}">
-                    <arg line="quorum train --if-stale"/>
-                  </exec>
-                </sequential>
-              </target>
-            </configuration>
-          </execution>
         </executions>
       </plugin>
     </plugins>
@@ -202,6 +184,34 @@
           <scope>test</scope>
         </dependency>
       </dependencies>
+    </profile>
+    <profile>
+      <id>processes</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <!-- These tests start so many nodes that making the AOT caches first saves time. -->
+                <id>dist-caches</id>
+                <phase>pre-integration-test</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.build.directory}/dist/bin/omnirelay" failonerror="true">
+                      <arg line="quorum train --if-stale"/>
+                    </exec>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
     </profile>
     <profile>
       <id>packages</id>

@@ -13,6 +13,11 @@
   <artifactId>meshkit-raft-state-machine</artifactId>
   <name>MeshKit Raft state machine</name>
 
+  <properties>
+    <!-- Its quorums spend most of their time waiting for elections. -->
+    <test.parallelism>6</test.parallelism>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>

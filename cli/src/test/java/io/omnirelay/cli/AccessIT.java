@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The teams with which docs/security.md begins, by its own commands, and the way back when nobody can administer. */
 class AccessIT {
-    private static final int BASE_PORT = 22_340;
+    private static final int BASE_PORT = TestPorts.base(1);
     private static final Path PAGE = Path.of("../docs/security.md");
 
     @TempDir
@@ -29,23 +29,17 @@ class AccessIT {
     @BeforeEach
     void up() {
         cli = new Cli(directory);
-        ok("quorum", "up", "--data", data().toString(), "--base-port", Integer.toString(BASE_PORT), "--nodes", "1");
-        ok("mesh", "clusters", "create", "eu", "--region", "eu", "--owner", "x", "--ticket", "CHG-1");
+        cli.ok("quorum", "up", "--data", data().toString(), "--base-port", Integer.toString(BASE_PORT), "--nodes", "1");
+        cli.ok("mesh", "clusters", "create", "eu", "--region", "eu", "--owner", "x", "--ticket", "CHG-1");
     }
 
     @AfterEach
     void down() {
-        ok("quorum", "down");
+        cli.ok("quorum", "down");
     }
 
     private Path data() {
         return directory.resolve("quorum");
-    }
-
-    private String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
-        return result.out();
     }
 
     private int as(String team, String... args) {
@@ -98,20 +92,21 @@ class AccessIT {
         assertThat(as("auditors", "mesh", "peers", "list")).isEqualTo(3);
 
         awaitUsed("dashboards");
-        assertThat(ok("mesh", "access", "tokens", "list", "--unused-for", "1h")).doesNotContain("dashboards");
+        assertThat(cli.ok("mesh", "access", "tokens", "list", "--unused-for", "1h"))
+                .doesNotContain("dashboards");
 
-        assertThat(ok("mesh", "access", "who", "CordonPeer", "--name", "p"))
+        assertThat(cli.ok("mesh", "access", "who", "CordonPeer", "--name", "p"))
                 .contains("edge-team", "ci")
                 .doesNotContain("dashboards", "auditors");
-        assertThat(ok("mesh", "access", "show", "edge-team")).contains("mesh.operate", "cluster eu");
-        ok("mesh", "access", "end", "edge-team", "--yes");
+        assertThat(cli.ok("mesh", "access", "show", "edge-team")).contains("mesh.operate", "cluster eu");
+        cli.ok("mesh", "access", "end", "edge-team", "--yes");
         assertThat(as("edge", "mesh", "whoami")).isEqualTo(3);
     }
 
     /** The node writes it down after a while. */
     private void awaitUsed(String principal) throws InterruptedException {
         long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!ok("mesh", "access", "show", principal, "--json").contains("lastUsedAt")) {
+        while (!cli.ok("mesh", "access", "show", principal, "--json").contains("lastUsedAt")) {
             assertThat(System.nanoTime()).as("its use is written down").isLessThan(deadline);
             Thread.sleep(500);
         }
@@ -119,23 +114,23 @@ class AccessIT {
 
     @Test
     void lockedOut_whoeverOwnsTheMachine_comesBack() throws Exception {
-        String me = ok("mesh", "whoami", "--json").replaceAll("(?s).*\"principal\": \"([^\"]+)\".*", "$1");
+        String me = cli.ok("mesh", "whoami", "--json").replaceAll("(?s).*\"principal\": \"([^\"]+)\".*", "$1");
         Cli.Result kept = cli.run("mesh", "access", "end", me, "--yes");
         assertThat(kept.exitCode()).isEqualTo(6);
         assertThat(kept.err()).contains("force");
-        for (String line : ok("mesh", "access", "bindings", "list", "--role", "mesh.admin")
+        for (String line : cli.ok("mesh", "access", "bindings", "list", "--role", "mesh.admin")
                 .lines()
                 .skip(1)
                 .sorted((one, other) -> Boolean.compare(one.contains("spiffe://"), other.contains("spiffe://")))
                 .toList()) {
             if (line.startsWith("b-")) {
-                ok("mesh", "access", "bindings", "revoke", line.split(" ")[0], "--yes", "--force");
+                cli.ok("mesh", "access", "bindings", "revoke", line.split(" ")[0], "--yes", "--force");
             }
         }
         assertThat(cli.run("mesh", "peers", "list").exitCode()).isEqualTo(3);
 
-        String said =
-                ok("mesh", "access", "restore", data().resolve("access.yaml").toString(), "--principal", "ann");
+        String said = cli.ok(
+                "mesh", "access", "restore", data().resolve("access.yaml").toString(), "--principal", "ann");
 
         Path token = Files.writeString(directory.resolve("ann.token"), said.replaceAll("(?s).*: (mkr_\\S+).*", "$1"));
         Path context = directory.resolve("ann.yaml");
@@ -145,9 +140,9 @@ class AccessIT {
                                 .replaceAll("(?m)^(certificate|key|tokenFile): .*\n", "")
                                 .replace("ca: \"", "ca: \"" + data() + "/")
                         + "tokenFile: " + token + "\n");
-        assertThat(ok("mesh", "access", "can-i", "GrantAccess", "--context", context.toString()))
+        assertThat(cli.ok("mesh", "access", "can-i", "GrantAccess", "--context", context.toString()))
                 .startsWith("yes: ann");
-        assertThat(ok("mesh", "audit", "list", "--verb", "SeedAccess", "--context", context.toString()))
+        assertThat(cli.ok("mesh", "audit", "list", "--verb", "SeedAccess", "--context", context.toString()))
                 .contains("SeedAccess");
     }
 }

@@ -55,8 +55,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of the certificates that workloads have, on a quorum of real processes. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(2)
 class CertificateIT {
-    private static final int BASE_PORT = 21_840;
+    private static final int BASE_PORT = TestPorts.base(3);
     /** After all others, that they may last as long as a certificate. */
     private static final int BEFORE_POLICIES = Order.DEFAULT + 1;
     /** They bind everybody's certificates. */
@@ -71,9 +72,9 @@ class CertificateIT {
     @BeforeAll
     static void up() throws Exception {
         cli = new Cli(directory);
-        ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
+        cli.ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
         Workload first = Workload.join("first", token("gateway", "--uses", "1"), "workload/gateway/first");
-        ok(
+        cli.ok(
                 "mesh",
                 "access",
                 "bindings",
@@ -92,13 +93,7 @@ class CertificateIT {
 
     @AfterAll
     static void down() {
-        ok("quorum", "down");
-    }
-
-    private static String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
-        return result.out();
+        cli.ok("quorum", "down");
     }
 
     /** The file of a new join token. */
@@ -106,7 +101,7 @@ class CertificateIT {
         List<String> args =
                 new ArrayList<>(List.of("mesh", "bootstrap", "issue-token", "--secret-only", "--role", role));
         args.addAll(List.of(options));
-        return Files.writeString(Files.createTempFile(directory, "token", ""), ok(args.toArray(String[]::new)));
+        return Files.writeString(Files.createTempFile(directory, "token", ""), cli.ok(args.toArray(String[]::new)));
     }
 
     /** Somebody who has joined; its files are in a directory of its own. */
@@ -162,13 +157,13 @@ class CertificateIT {
             good(grpc);
             good(http3);
 
-            String dry = ok("mesh", "bootstrap", "revoke-certificate", stolen.serial(), "--dry-run");
+            String dry = cli.ok("mesh", "bootstrap", "revoke-certificate", stolen.serial(), "--dry-run");
             assertThat(dry).contains("dry run, would change");
             good(grpc);
             assertThat(cli.run("mesh", "bootstrap", "revoke-certificate", stolen.serial())
                             .err())
                     .contains("not confirmed");
-            ok(
+            cli.ok(
                     "mesh",
                     "bootstrap",
                     "revoke-certificate",
@@ -191,11 +186,11 @@ class CertificateIT {
         Cli.Result anew =
                 cli.run("mesh", "peers", "list", "--context", stolen.files().toString());
         assertThat(anew.exitCode()).as("a new connection").isEqualTo(3);
-        assertThat(ok("mesh", "bootstrap", "certificates", "--search", "stolen"))
+        assertThat(cli.ok("mesh", "bootstrap", "certificates", "--search", "stolen"))
                 .contains("revoked");
-        assertThat(ok("mesh", "bootstrap", "certificates", "--search", "gateway/other"))
+        assertThat(cli.ok("mesh", "bootstrap", "certificates", "--search", "gateway/other"))
                 .contains("good");
-        assertThat(ok("mesh", "audit", "list", "--json"))
+        assertThat(cli.ok("mesh", "audit", "list", "--json"))
                 .contains("RevokeCertificates")
                 .contains("the disk was stolen");
     }
@@ -205,7 +200,7 @@ class CertificateIT {
         Workload before = Workload.join("before", token("worker", "--peer", "w-1"), "workload/worker/w-1");
         Path exact = token("worker", "--peer", "w-1");
 
-        ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "workload/worker/w-1", "--yes");
+        cli.ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "workload/worker/w-1", "--yes");
         Workload after = Workload.join("after", exact, "workload/worker/w-1");
 
         try (MeshKitClient old = before.client(TransportMode.AUTO);
@@ -222,7 +217,7 @@ class CertificateIT {
         Workload two = Workload.join("rack-2", token, "workload/gateway/rack-2");
         Workload other = Workload.join("rack-3", token("gateway", "--batch", "next"), "workload/gateway/rack-3");
 
-        ok("mesh", "bootstrap", "revoke-certificate", "--batch", "rack", "--yes", "--node", "node-3");
+        cli.ok("mesh", "bootstrap", "revoke-certificate", "--batch", "rack", "--yes", "--node", "node-3");
 
         try (MeshKitClient first = one.client(TransportMode.AUTO);
                 MeshKitClient second = two.client(TransportMode.AUTO);
@@ -243,7 +238,7 @@ class CertificateIT {
         List<String> args = new ArrayList<>(
                 List.of("mesh", "bootstrap", "renew", workload.files().toString()));
         args.addAll(List.of(options));
-        return ok(args.toArray(String[]::new));
+        return cli.ok(args.toArray(String[]::new));
     }
 
     /** The files as they are now, for somebody else. */
@@ -281,7 +276,7 @@ class CertificateIT {
             good(old);
             running.reconnect();
             overGrpc.reconnect();
-            ok("mesh", "bootstrap", "revoke-certificate", before.serial(), "--yes");
+            cli.ok("mesh", "bootstrap", "revoke-certificate", before.serial(), "--yes");
             refused(old, before.serial());
             good(running);
             good(overGrpc);
@@ -290,15 +285,15 @@ class CertificateIT {
         assertThat(again.exitCode()).isEqualTo(3);
         assertThat(again.err()).contains("was revoked");
         renew(workload);
-        assertThat(ok("mesh", "bootstrap", "certificates", "--search", "gateway/renewing", "--json"))
+        assertThat(cli.ok("mesh", "bootstrap", "certificates", "--search", "gateway/renewing", "--json"))
                 .contains("\"renewedFrom\"");
-        assertThat(ok("mesh", "audit", "list", "--json")).contains("RenewCertificate");
+        assertThat(cli.ok("mesh", "audit", "list", "--json")).contains("RenewCertificate");
     }
 
     @Test
     void renewal_ofARevokedBatch_isRefused() throws Exception {
         Workload workload = Workload.join("last", token("gateway", "--batch", "last"), "workload/gateway/last");
-        ok("mesh", "bootstrap", "revoke-token", "--batch", "last", "--yes");
+        cli.ok("mesh", "bootstrap", "revoke-token", "--batch", "last", "--yes");
         String serial = workload.serial();
 
         Cli.Result refused =
@@ -360,7 +355,16 @@ class CertificateIT {
     void policies_boundWhatIsIssuedJoinedWithAndRenewed() throws Exception {
         Path token = token("gateway", "--uses", "2");
         Workload workload = Workload.join("bounded", token, "workload/gateway/bounded");
-        ok("mesh", "bootstrap", "policies", "put", "workers", "--role", "worker", "--spiffe-id", "workload/worker/*");
+        cli.ok(
+                "mesh",
+                "bootstrap",
+                "policies",
+                "put",
+                "workers",
+                "--role",
+                "worker",
+                "--spiffe-id",
+                "workload/worker/*");
         try {
             Cli.Result refused = cli.run("mesh", "bootstrap", "issue-token", "--role", "gateway", "--node", "node-2");
             assertThat(refused.exitCode()).isEqualTo(6);
@@ -372,9 +376,9 @@ class CertificateIT {
             assertThat(cli.run("mesh", "bootstrap", "renew", workload.files().toString())
                             .err())
                     .contains("no issuing policy");
-            assertThat(ok("mesh", "bootstrap", "policies", "list")).contains("workers");
+            assertThat(cli.ok("mesh", "bootstrap", "policies", "list")).contains("workers");
         } finally {
-            ok("mesh", "bootstrap", "policies", "delete", "workers", "--yes");
+            cli.ok("mesh", "bootstrap", "policies", "delete", "workers", "--yes");
         }
         renew(workload);
     }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.omnirelay.cli.chaos.ChaosCommand;
 import io.omnirelay.cli.output.Streams;
 import java.io.ByteArrayInputStream;
@@ -10,6 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Runs the command in this process, with captured output and an environment of its own. */
@@ -42,6 +45,13 @@ public final class Cli {
 
     public Result run(String... args) {
         return runInto(new ByteArrayOutputStream(), args);
+    }
+
+    /** Runs a command that must succeed, and returns its output. */
+    public String ok(String... args) {
+        Result result = run(args);
+        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
+        return result.out();
     }
 
     /** As {@link #run}, with the output going where a test says. */

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code omnirelay doctor} before a quorum exists, while it serves, and when it is down. */
 class DoctorIT {
-    private static final int BASE_PORT = 28_640;
+    private static final int BASE_PORT = TestPorts.base(1);
 
     @TempDir
     Path directory;

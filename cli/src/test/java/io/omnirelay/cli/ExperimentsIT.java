@@ -31,8 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 /** Agent and experiments on a quorum of real processes. The shipped scenarios, with every fault, run nightly. */
 @Timeout(300)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(2)
 class ExperimentsIT {
-    private static final int BASE_PORT = 23_240;
+    private static final int BASE_PORT = TestPorts.base(3);
 
     @TempDir
     static Path directory;

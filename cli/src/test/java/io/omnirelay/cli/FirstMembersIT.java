@@ -28,15 +28,19 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A quorum whose first certificates last for minutes, as if years had passed. */
+@Order(1)
 class FirstMembersIT {
-    private static final int BASE_PORT = 28_700;
+    private static final int BASE_PORT = TestPorts.base(3);
     private static final Duration LIFE = Duration.ofSeconds(100);
+    private static final Duration CALL_INTERVAL = Duration.ofMillis(100);
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(180);
     private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
 
@@ -48,8 +52,8 @@ class FirstMembersIT {
     @BeforeEach
     void make() throws Exception {
         cli = new Cli(directory);
-        ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
-        ok("quorum", "down");
+        cli.ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
+        cli.ok("quorum", "down");
         for (String node : NODES) {
             Path config = quorum().resolve(node).resolve("server.yaml");
             Files.writeString(
@@ -59,18 +63,12 @@ class FirstMembersIT {
                             .replace("\nbootstrap:\n", "\nbootstrap:\n  member-renew-percent: 40\n"));
             replace(node, Instant.now().plus(LIFE));
         }
-        ok("quorum", "up", "--wait", "180");
+        cli.ok("quorum", "up", "--wait", "180");
     }
 
     @AfterEach
     void down() {
-        ok("quorum", "down");
-    }
-
-    private String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
-        return result.out();
+        cli.ok("quorum", "down");
     }
 
     private Path quorum() {
@@ -141,20 +139,20 @@ class FirstMembersIT {
         }
         assertThat(failures).isEmpty();
 
-        ok("quorum", "down");
-        ok("quorum", "up", "--wait", "180");
+        cli.ok("quorum", "down");
+        cli.ok("quorum", "up", "--wait", "180");
 
-        ok("mesh", "peers", "register", "after", "--role", "gateway");
-        String status = ok("quorum", "status");
+        cli.ok("mesh", "peers", "register", "after", "--role", "gateway");
+        String status = cli.ok("quorum", "status");
         assertThat(status.lines().filter(line -> line.contains(" ready "))).hasSize(3);
         assertThat(status).doesNotContain("certificate");
 
-        ok("quorum", "down");
+        cli.ok("quorum", "down");
         for (String node : NODES) {
             replace(node, Instant.now().minusSeconds(10));
         }
-        ok("quorum", "up", "--wait", "180");
-        ok("mesh", "peers", "register", "years-later", "--role", "gateway");
+        cli.ok("quorum", "up", "--wait", "180");
+        cli.ok("mesh", "peers", "register", "years-later", "--role", "gateway");
     }
 
     private void call(AtomicBoolean enough, AtomicInteger calls, List<String> failures) {
@@ -170,6 +168,8 @@ class FirstMembersIT {
                                             .setId("p-" + calls.incrementAndGet())
                                             .setRole("gateway"))
                                     .build());
+                    // Without a pause this client would keep both cores busy for the life of the certificates.
+                    LockSupport.parkNanos(CALL_INTERVAL.toNanos());
                 }
             } catch (RegistryException e) {
                 failures.add(e.getMessage());

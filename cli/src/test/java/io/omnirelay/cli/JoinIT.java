@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A workload joins a quorum of real processes, as its operator would have it join. */
 class JoinIT {
-    private static final int BASE_PORT = 21_740;
+    private static final int BASE_PORT = TestPorts.base(3);
 
     @TempDir
     Path directory;
@@ -26,18 +26,12 @@ class JoinIT {
     @BeforeEach
     void up() {
         cli = new Cli(directory);
-        ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
+        cli.ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
     }
 
     @AfterEach
     void down() {
-        ok("quorum", "down");
-    }
-
-    private String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
-        return result.out();
+        cli.ok("quorum", "down");
     }
 
     private static String server(int node) {
@@ -47,7 +41,7 @@ class JoinIT {
     private Path issue(String name, String... options) throws IOException {
         List<String> args = new ArrayList<>(List.of("mesh", "bootstrap", "issue-token", "--secret-only"));
         args.addAll(List.of(options));
-        return Files.writeString(directory.resolve(name), ok(args.toArray(String[]::new)));
+        return Files.writeString(directory.resolve(name), cli.ok(args.toArray(String[]::new)));
     }
 
     private Cli.Result join(Path token, String server, String out, String... options) {
@@ -85,7 +79,7 @@ class JoinIT {
         String context = gw.resolve("client.yaml").toString();
         for (String node : List.of("node-1", "node-2", "node-3")) {
             for (String transport : List.of("grpc", "http3")) {
-                assertThat(ok("mesh", "whoami", "--context", context, "--node", node, "--transport", transport))
+                assertThat(cli.ok("mesh", "whoami", "--context", context, "--node", node, "--transport", transport))
                         .contains("/" + gw1)
                         .contains("mtls");
             }
@@ -93,11 +87,11 @@ class JoinIT {
         assertThat(cli.run("mesh", "peers", "list", "--context", context).exitCode())
                 .as("nothing is bound to it yet")
                 .isEqualTo(3);
-        String id =
-                ok("mesh", "whoami", "--context", context, "--json").replaceAll("(?s).*(spiffe://[^\"]+gw-1).*", "$1");
-        ok("mesh", "access", "bindings", "grant", "--principal", id, "--role", "mesh.operate");
-        ok("mesh", "peers", "register", "gw-1", "--role", "gateway", "--context", context);
-        assertThat(ok("mesh", "audit", "list", "--json")).contains(id).doesNotContain("mkj_");
+        String id = cli.ok("mesh", "whoami", "--context", context, "--json")
+                .replaceAll("(?s).*(spiffe://[^\"]+gw-1).*", "$1");
+        cli.ok("mesh", "access", "bindings", "grant", "--principal", id, "--role", "mesh.operate");
+        cli.ok("mesh", "peers", "register", "gw-1", "--role", "gateway", "--context", context);
+        assertThat(cli.ok("mesh", "audit", "list", "--json")).contains(id).doesNotContain("mkj_");
 
         for (int node = 1; node <= 3; node++) {
             Cli.Result again =
@@ -105,8 +99,9 @@ class JoinIT {
             assertThat(again.exitCode()).isEqualTo(3);
             assertThat(again.err()).contains("used up: 1 of 1");
         }
-        assertThat(ok("mesh", "bootstrap", "tokens")).contains("1/1").contains("used up");
-        assertThat(ok("mesh", "bootstrap", "certificates", "--spiffe-id", id)).contains("gateway");
+        assertThat(cli.ok("mesh", "bootstrap", "tokens")).contains("1/1").contains("used up");
+        assertThat(cli.ok("mesh", "bootstrap", "certificates", "--spiffe-id", id))
+                .contains("gateway");
 
         refusals(token);
         noSecretInLogs(token);
@@ -121,11 +116,11 @@ class JoinIT {
         assertThat(wrong.err()).contains("is not of the quorum").contains("the token was not sent");
 
         Path revoked = issue("revoked", "--role", "gateway", "--peer", "gw-9", "--batch", "rack");
-        ok("mesh", "bootstrap", "revoke-token", "--batch", "rack", "--yes");
+        cli.ok("mesh", "bootstrap", "revoke-token", "--batch", "rack", "--yes");
         assertThat(join(revoked, server(2), "revoked-out").err()).contains("was revoked");
 
         Path expired = issue("expired", "--role", "gateway", "--peer", "gw-8", "--ttl", "1s");
-        assertThat(ok("mesh", "bootstrap", "tokens", "--search", "gw-8")).contains("gw-8");
+        assertThat(cli.ok("mesh", "bootstrap", "tokens", "--search", "gw-8")).contains("gw-8");
         awaitExpiry();
         assertThat(join(expired, server(3), "expired-out").err()).contains("has expired");
 
@@ -142,7 +137,7 @@ class JoinIT {
     /** Until the table says so: the state of a token is shown by the clock. */
     private void awaitExpiry() {
         long start = System.nanoTime();
-        while (!ok("mesh", "bootstrap", "tokens", "--search", "gw-8").contains("expired")) {
+        while (!cli.ok("mesh", "bootstrap", "tokens", "--search", "gw-8").contains("expired")) {
             assertThat(System.nanoTime() - start).isLessThan(60_000_000_000L);
             Thread.onSpinWait();
         }

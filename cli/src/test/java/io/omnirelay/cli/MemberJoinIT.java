@@ -36,12 +36,14 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new member joins a quorum of real processes by a token, as its operators would have it join. */
+@Order(2)
 class MemberJoinIT {
-    private static final int BASE_PORT = 21_640;
+    private static final int BASE_PORT = TestPorts.base(6);
     private static final int NEW_PORT = BASE_PORT + 50;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final char[] NO_PASSWORD = new char[0];
@@ -55,7 +57,7 @@ class MemberJoinIT {
     @BeforeEach
     void up() {
         cli = new Cli(directory);
-        ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
+        cli.ok("quorum", "up", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
     }
 
     @AfterEach
@@ -66,13 +68,7 @@ class MemberJoinIT {
                 joined.destroyForcibly();
             }
         }
-        ok("quorum", "down");
-    }
-
-    private String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
-        return result.out();
+        cli.ok("quorum", "down");
     }
 
     private Path quorum() {
@@ -86,7 +82,7 @@ class MemberJoinIT {
     private Path issue(String name, String... options) throws IOException {
         List<String> args = new ArrayList<>(List.of("mesh", "bootstrap", "issue-token", "--secret-only"));
         args.addAll(List.of(options));
-        return Files.writeString(directory.resolve(name), ok(args.toArray(String[]::new)));
+        return Files.writeString(directory.resolve(name), cli.ok(args.toArray(String[]::new)));
     }
 
     private Cli.Result join(String node, Path token, int server, String... options) {
@@ -150,8 +146,8 @@ class MemberJoinIT {
                 () -> cli.run("mesh", "whoami", "--context", context.toString(), "--node", "node-4")
                                 .exitCode()
                         == 0);
-        assertThat(ok("quorum", "members", "list")).contains("node-4").contains("ready");
-        ok("mesh", "peers", "register", "p-1", "--role", "gateway", "--context", context.toString());
+        assertThat(cli.ok("quorum", "members", "list")).contains("node-4").contains("ready");
+        cli.ok("mesh", "peers", "register", "p-1", "--role", "gateway", "--context", context.toString());
         await("all four have the same state", () -> sameState(context, 4));
         assertThat(raftPort("node-1")).isEqualTo("accepted");
 
@@ -161,13 +157,13 @@ class MemberJoinIT {
         String former = leaderBesideNode4(context);
         kill(former);
         await("another leads", () -> !leader().isEmpty() && !leader().equals(former));
-        ok("mesh", "peers", "register", "p-2", "--role", "gateway", "--context", context.toString());
+        cli.ok("mesh", "peers", "register", "p-2", "--role", "gateway", "--context", context.toString());
         Path living = context(Stream.of("node-1", "node-2", "node-3", "node-4")
                 .filter(node -> !node.equals(former))
                 .toArray(String[]::new));
         await("the three have the same state", () -> sameState(living, 3));
 
-        ok("quorum", "up", "--wait", "180");
+        cli.ok("quorum", "up", "--wait", "180");
         await("all four have the same state again", () -> sameState(context, 4));
         revoked(context);
         for (String node : List.of("node-1", "node-2", "node-3")) {
@@ -185,9 +181,9 @@ class MemberJoinIT {
         assertThat(raftPort(leader)).isEqualTo("accepted");
         assertThat(row("node-4")).contains(" ready ");
 
-        ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "node/node-4", "--yes", "--reason", "stolen");
+        cli.ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "node/node-4", "--yes", "--reason", "stolen");
 
-        ok("mesh", "peers", "register", "p-3", "--role", "gateway");
+        cli.ok("mesh", "peers", "register", "p-3", "--role", "gateway");
         await("the leader hears nothing of it", () -> row("node-4").contains(" silent "));
         await("the three have the same state", () -> sameState(quorum().resolve("client.yaml"), 3));
         assertThat(local("node-1", "p-3", context).exitCode()).isZero();
@@ -204,19 +200,19 @@ class MemberJoinIT {
                 ErrorCode.ALREADY_EXISTS.exitCode(),
                 "is a member of the quorum already");
 
-        ok("quorum", "members", "remove", "node-4", "--yes");
-        assertThat(ok("quorum", "members", "list").lines()).noneMatch(line -> line.startsWith("node-4 "));
+        cli.ok("quorum", "members", "remove", "node-4", "--yes");
+        assertThat(cli.ok("quorum", "members", "list").lines()).noneMatch(line -> line.startsWith("node-4 "));
         refused(
                 cli.run("mesh", "bootstrap", "issue-token", "--member", "node-4", "--host", "h"),
                 ErrorCode.ALREADY_EXISTS.exitCode(),
                 "was removed");
-        ok("mesh", "peers", "register", "p-4", "--role", "gateway");
+        cli.ok("mesh", "peers", "register", "p-4", "--role", "gateway");
         refused(local("node-4", "p-4", context), ErrorCode.NOT_FOUND.exitCode(), "p-4");
     }
 
     /** What the leader says of the member. */
     private String row(String node) {
-        return ok("quorum", "members", "list")
+        return cli.ok("quorum", "members", "list")
                 .lines()
                 .filter(line -> line.startsWith(node + " "))
                 .findFirst()
@@ -257,13 +253,14 @@ class MemberJoinIT {
         Path workload = issue("workload-token", "--role", "gateway", "--spiffe-id", "workload/gateway/node-4");
         refused(join("node-4", workload, BASE_PORT), 3, "is for spiffe://");
         Path revoked = issue("revoked", "--member", "node-4", "--host", "127.0.0.1", "--batch", "rack");
-        ok("mesh", "bootstrap", "revoke-token", "--batch", "rack", "--yes");
+        cli.ok("mesh", "bootstrap", "revoke-token", "--batch", "rack", "--yes");
         refused(join("node-4", revoked, BASE_PORT + 20), 3, "was revoked");
         refused(
                 cli.run("mesh", "bootstrap", "issue-token", "--member", "node-1", "--host", "h"),
                 ErrorCode.ALREADY_EXISTS.exitCode(),
                 "is a member of the quorum already");
-        assertThat(ok("mesh", "bootstrap", "tokens", "--search", "node/node-4")).contains("0/1");
+        assertThat(cli.ok("mesh", "bootstrap", "tokens", "--search", "node/node-4"))
+                .contains("0/1");
     }
 
     private void refusesReplay(Path token) throws IOException {
@@ -373,7 +370,7 @@ class MemberJoinIT {
 
     /** Their serial numbers. */
     private List<String> certificates() {
-        return ok("mesh", "bootstrap", "certificates", "--search", "node/node-4")
+        return cli.ok("mesh", "bootstrap", "certificates", "--search", "node/node-4")
                 .lines()
                 .skip(1)
                 .map(line -> line.split(" +")[0])
@@ -461,7 +458,7 @@ class MemberJoinIT {
 
     private String leaderBesideNode4(Path context) throws InterruptedException {
         if (leader().equals("node-4")) {
-            ok("quorum", "transfer-leadership", "--context", context.toString());
+            cli.ok("quorum", "transfer-leadership", "--context", context.toString());
         }
         await("node-4 does not lead", () -> !leader().isEmpty() && !leader().equals("node-4"));
         return leader();

@@ -23,12 +23,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The commands on a quorum of real processes, which it makes, starts and stops. */
 @Timeout(600)
+@Order(2)
 class QuorumIT {
     private static final Path SAMPLE = Path.of("../samples/lakehouse-mesh.yaml");
     private static final String PEER = "eu-central-1-gateway-001";
@@ -44,7 +46,7 @@ class QuorumIT {
     void prepare() {
         data = directory.resolve("quorum");
         cli = new Cli(directory.resolve("state"));
-        basePort = freeBasePort();
+        basePort = TestPorts.base(3);
     }
 
     @AfterEach
@@ -54,32 +56,9 @@ class QuorumIT {
         }
     }
 
-    private static int freeBasePort() {
-        for (int base = 22_000; base < 30_000; base += 100) {
-            if (Stream.iterate(base, port -> port + 1).limit(24).allMatch(QuorumIT::isFree)) {
-                return base;
-            }
-        }
-        throw new IllegalStateException("no free ports");
-    }
-
-    private static boolean isFree(int port) {
-        try (ServerSocket socket = new ServerSocket(port)) {
-            return socket.isBound();
-        } catch (IOException e) {
-            return false;
-        }
-    }
-
     private Cli.Result up() {
         return cli.run(
                 "quorum", "up", "--data", data.toString(), "--base-port", Integer.toString(basePort), "--wait", "180");
-    }
-
-    private String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
-        return result.out();
     }
 
     private ProcessHandle process(String node) throws IOException {
@@ -96,31 +75,32 @@ class QuorumIT {
         assertSecret();
 
         assertThat(up().out()).contains("already running");
-        assertThat(ok("quorum", "status")).contains("leader").contains("node-3");
-        assertThat(ok("mesh", "whoami")).contains("mesh.admin");
+        assertThat(cli.ok("quorum", "status")).contains("leader").contains("node-3");
+        assertThat(cli.ok("mesh", "whoami")).contains("mesh.admin");
 
-        assertThat(ok("mesh", "import", SAMPLE.toString())).startsWith("1204 created, 0 changed");
-        assertThat(ok("mesh", "import", SAMPLE.toString())).startsWith("0 created, 0 changed, 1204 unchanged");
-        ok("mesh", "peers", "cordon", PEER, "--reason", "test", "--ticket", "CHG-1");
+        assertThat(cli.ok("mesh", "import", SAMPLE.toString())).startsWith("1204 created, 0 changed");
+        assertThat(cli.ok("mesh", "import", SAMPLE.toString())).startsWith("0 created, 0 changed, 1204 unchanged");
+        cli.ok("mesh", "peers", "cordon", PEER, "--reason", "test", "--ticket", "CHG-1");
         for (String node : List.of("node-1", "node-2", "node-3")) {
-            assertThat(ok("mesh", "peers", "get", PEER, "--node", node)).contains("cordoned");
+            assertThat(cli.ok("mesh", "peers", "get", PEER, "--node", node)).contains("cordoned");
             // The first entry is the quorum's own: what its access file said at its first start.
-            assertThat(ok("mesh", "audit", "count", "--node", node, "--json")).contains("\"entries\": 1206");
+            assertThat(cli.ok("mesh", "audit", "count", "--node", node, "--json"))
+                    .contains("\"entries\": 1206");
         }
         growth();
         RunningMetrics.assertKept(data, List.of(basePort, basePort + 10, basePort + 20));
-        ok("quorum", "hash");
+        cli.ok("quorum", "hash");
         assertThat(cli.run("mesh", "peers", "resume", PEER).exitCode()).isEqualTo(6);
 
         assertThat(process("node-1").destroyForcibly()).isTrue();
         process("node-1").onExit().join();
-        assertThat(ok("mesh", "peers", "uncordon", PEER)).contains("changed");
+        assertThat(cli.ok("mesh", "peers", "uncordon", PEER)).contains("changed");
         assertThat(up().out()).startsWith("node-1 ready");
         restart();
 
-        assertThat(ok("quorum", "down")).contains("node-1 stopped").contains("node-3 stopped");
+        assertThat(cli.ok("quorum", "down")).contains("node-1 stopped").contains("node-3 stopped");
         assertThat(cli.run("quorum", "status").exitCode()).isEqualTo(9);
-        assertThat(ok("quorum", "down")).contains("node-2 was not running");
+        assertThat(cli.ok("quorum", "down")).contains("node-2 was not running");
     }
 
     /** Every node gets a new process, and a program that writes all the time notices nothing. */
@@ -145,14 +125,14 @@ class QuorumIT {
                                     MutationOptions.getDefaultInstance());
                 }
             });
-            assertThat(ok("quorum", "restart"))
+            assertThat(cli.ok("quorum", "restart"))
                     .contains("node-1 restarted", "node-2 restarted", "node-3 restarted", "has handed over to");
             stopped.set(true);
             program.get(60, TimeUnit.SECONDS);
         }
         assertThat(writes.get()).isPositive();
         assertThat(List.of(pid("node-1"), pid("node-2"), pid("node-3"))).doesNotContainAnyElementsOf(former);
-        ok("quorum", "hash");
+        cli.ok("quorum", "hash");
     }
 
     private long pid(String node) throws IOException {
@@ -162,7 +142,7 @@ class QuorumIT {
     /** The smallest run that has every part: both sizes, a work that lists, and watchers. */
     private void growth() throws IOException {
         Path results = directory.resolve("growth");
-        ok(
+        cli.ok(
                 "bench",
                 "growth",
                 "--context",
@@ -183,7 +163,7 @@ class QuorumIT {
                 "20",
                 "--out",
                 results.toString());
-        assertThat(ok("mesh", "shards", "list", "--namespace", "bench-growth-1024", "--limit", "200"))
+        assertThat(cli.ok("mesh", "shards", "list", "--namespace", "bench-growth-1024", "--limit", "200"))
                 .contains("s0000000", "s0000199");
         assertThat(results.resolve("growth.md")).content().startsWith("`omnirelay bench growth --context ");
         assertThat(results.resolve("growth.md")).content().contains("| 150 | put |", "| 200 | list |", "| 20 | 2 |");
@@ -229,14 +209,14 @@ class QuorumIT {
         assertThat(up.exitCode()).isEqualTo(1);
         assertThat(up.err()).contains("ended with exit code 1").contains("NoSuchFlag");
         for (String node : List.of("node-1", "node-2", "node-3")) {
-            assertThat(ok("quorum", "down", "--data", data.toString())).contains(node + " was not running");
+            assertThat(cli.ok("quorum", "down", "--data", data.toString())).contains(node + " was not running");
         }
     }
 
     @Test
     void up_oneNodeSick_theOthersServe() throws Exception {
         assertThat(up().exitCode()).isZero();
-        ok("quorum", "down");
+        cli.ok("quorum", "down");
         Path identity = data.resolve("node-3/data/identity");
         String own = Files.readString(identity);
         Files.writeString(identity, own.replaceFirst("cluster=.*", "cluster=" + UUID.randomUUID()));
@@ -247,12 +227,12 @@ class QuorumIT {
                 .contains(
                         "node-3 ended with exit code 1", "belongs to cluster", "by node-1, node-2", "quorum up --data");
         assertTwoServe("p-1");
-        assertThat(ok("quorum", "status")).contains("said last", "belongs to cluster");
+        assertThat(cli.ok("quorum", "status")).contains("said last", "belongs to cluster");
 
         Files.writeString(identity, own);
         assertThat(up().out()).startsWith("node-3 ready");
 
-        ok("quorum", "down");
+        cli.ok("quorum", "down");
         delete(data.resolve("node-3/data"));
         // Whether the node comes back by itself or not: the two others must not suffer.
         assertThat(up().exitCode()).isIn(0, 1);
@@ -260,9 +240,9 @@ class QuorumIT {
     }
 
     private void assertTwoServe(String peer) {
-        assertThat(ok("quorum", "status").lines().filter(line -> line.matches("node-[12] +ready .*")))
+        assertThat(cli.ok("quorum", "status").lines().filter(line -> line.matches("node-[12] +ready .*")))
                 .hasSize(2);
-        ok("mesh", "peers", "register", peer, "--role", "gateway");
+        cli.ok("mesh", "peers", "register", peer, "--role", "gateway");
     }
 
     private static void delete(Path directory) throws IOException {
@@ -276,27 +256,27 @@ class QuorumIT {
     @Test
     void removedMember_isNeitherShownNorStartedNorWaitedFor() throws Exception {
         assertThat(up().exitCode()).isZero();
-        if (ok("quorum", "members", "list").lines().anyMatch(line -> line.matches("node-3 +leader .*"))) {
-            ok("quorum", "transfer-leadership", "node-1");
+        if (cli.ok("quorum", "members", "list").lines().anyMatch(line -> line.matches("node-3 +leader .*"))) {
+            cli.ok("quorum", "transfer-leadership", "node-1");
         }
         ProcessHandle removed = process("node-3");
-        ok("quorum", "members", "remove", "node-3", "--yes");
+        cli.ok("quorum", "members", "remove", "node-3", "--yes");
         removed.onExit().get(60, TimeUnit.SECONDS);
 
-        assertThat(ok("quorum", "status"))
+        assertThat(cli.ok("quorum", "status"))
                 .contains("still names node-3")
                 .doesNotContain("\nnode-3 ")
                 .doesNotContain("down");
         long said = Files.size(data.resolve("node-3/log/console.log"));
         assertThat(up().out()).contains("node-3 was removed", "already running");
 
-        ok("quorum", "down");
+        cli.ok("quorum", "down");
         assertThat(up().out()).contains("node-3 was removed", "The quorum is ready");
         assertThat(data.resolve("node-3/log/console.log"))
                 .as("it was not started")
                 .hasSize(said);
 
-        ok("quorum", "down");
+        cli.ok("quorum", "down");
         // As if it had been removed by somebody else: only the others can tell.
         Files.delete(data.resolve("node-3/removed"));
         Cli.Result up = up();
@@ -313,7 +293,7 @@ class QuorumIT {
         Process stranger = new ProcessBuilder("sleep", "600").start();
         try {
             Files.writeString(data.resolve("node-1/pid"), stranger.pid() + "\n");
-            assertThat(ok("quorum", "down", "--data", data.toString())).contains("node-1 was not running");
+            assertThat(cli.ok("quorum", "down", "--data", data.toString())).contains("node-1 was not running");
             assertThat(stranger.isAlive()).isTrue();
         } finally {
             stranger.destroyForcibly();

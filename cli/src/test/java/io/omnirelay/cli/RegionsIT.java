@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two regions of one node each, from their start through both kinds of failover and back, as an operator types it. */
 class RegionsIT {
-    private static final int BASE_PORT = 25_000;
+    private static final int BASE_PORT = TestPorts.base(20);
     private static final String UP = "quorum up --regions eu,us --nodes 1 --wait 180 --base-port " + BASE_PORT;
     private static final String WHY = " --reason drill --ticket CHG-1";
     private static final String AT_EU = " --context @regions/eu";

@@ -1,10 +1,11 @@
 package io.meshkit.client;
 
-import io.meshkit.v1.Shard;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 
@@ -58,13 +59,13 @@ final class OwnershipWorld {
 
     /** Nobody works on a shard beside another, whatever the registry or anybody else believes. */
     private void requireOneOwner() {
-        for (Shard shard : registry.shards()) {
-            List<OwnedShard> owners = processes.stream()
-                    .flatMap(process -> process.given.stream())
-                    .filter(given -> given.id().equals(shard.getShardId()) && given.isOwned())
-                    .toList();
-            if (owners.size() > 1) {
-                throw new AssertionError("two own a shard at the same time: " + owners);
+        Map<String, OwnedShard> owners = new HashMap<>();
+        for (WorkerProcess process : processes) {
+            for (OwnedShard given : process.given) {
+                OwnedShard other = given.isOwned() ? owners.put(given.id(), given) : null;
+                if (other != null) {
+                    throw new AssertionError("two own a shard at the same time: " + List.of(other, given));
+                }
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.grpc.MethodDescriptor;
@@ -24,6 +25,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which transport calls take, on a server with all of them. */
 @Timeout(180)
+@Order(1)
 class TransportTest {
     private static final MethodDescriptor<GetPeerRequest, GetPeerResponse> GET = PeerServiceGrpc.getGetPeerMethod();
     private static final MethodDescriptor<CordonPeerRequest, PeerMutationResponse> CORDON =
@@ -360,10 +363,9 @@ class TransportTest {
                 .onCall(reports::add)
                 .build());
         Reply<PeerMutationResponse> reply = client.exchange(CORDON, CORDON_A, CallSettings.DEFAULT);
-        catchThrowableOfType(
-                RegistryException.class,
-                () -> client.call(
-                        PeerServiceGrpc.getListPeersMethod(), io.meshkit.v1.ListPeersRequest.getDefaultInstance()));
+        assertThatThrownBy(() -> client.call(
+                        PeerServiceGrpc.getListPeersMethod(), io.meshkit.v1.ListPeersRequest.getDefaultInstance()))
+                .isInstanceOf(RegistryException.class);
         assertThat(reports.get(0)).isEqualTo(new CallReport("CordonPeer", reply.info(), reply.response(), null));
         assertThat(reports.get(1).method()).isEqualTo("ListPeers");
         assertThat(reports.get(1).response()).isNull();

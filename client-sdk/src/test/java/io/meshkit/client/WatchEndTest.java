@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Closing ends the threads and streams of a watch, whatever it is doing. */
 @Timeout(120)
+@Isolated("It waits until the JVM has no watch thread.")
 class WatchEndTest extends WatchedNodes {
     @Test
     void close_endsTheThreadAndTheStream() throws Exception {

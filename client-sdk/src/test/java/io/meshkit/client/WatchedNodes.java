@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that can be watched and made to fail, and clients for them. */
@@ -19,17 +19,14 @@ abstract class WatchedNodes {
             new RetryPolicy(Duration.ofMillis(1), Duration.ofMillis(10), Duration.ofSeconds(30));
     static final Duration SOON = Duration.ofSeconds(60);
 
-    @TempDir
-    static Path directory;
-
-    static TestTls tls;
+    TestTls tls;
     final List<AutoCloseable> opened = new ArrayList<>();
     final FakeFeed feed = new FakeFeed();
     final WatchLog log = new WatchLog();
     final AtomicInteger tokens = new AtomicInteger();
 
-    @BeforeAll
-    static void makeCertificates() {
+    @BeforeEach
+    void makeCertificates(@TempDir Path directory) {
         tls = TestTls.create(directory);
     }
 

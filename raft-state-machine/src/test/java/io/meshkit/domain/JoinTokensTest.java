@@ -20,6 +20,7 @@ import io.meshkit.v1.ListJoinTokensResponse;
 import io.meshkit.v1.RevokeJoinTokenBatchRequest;
 import io.meshkit.v1.RevokeJoinTokenBatchResponse;
 import io.meshkit.v1.RevokeJoinTokenRequest;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -81,7 +82,8 @@ class JoinTokensTest {
 
         assertThat(JoinTokenKind.secret(registry.store, "j-1")).isEqualTo(hash);
         for (AuditEntry entry : registry.journal) {
-            assertThat(entry.toByteString().toStringUtf8()).doesNotContain("0123456789abcdef");
+            assertThat(entry.toByteString().toString(StandardCharsets.ISO_8859_1))
+                    .doesNotContain("0123456789abcdef");
         }
     }
 

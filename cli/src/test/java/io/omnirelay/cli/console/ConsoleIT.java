@@ -3,6 +3,7 @@ package io.omnirelay.cli.console;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.TestPorts;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -26,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The console of a real node, as {@code omnirelay console} shows it, in Debian's Chromium. */
 @Timeout(120)
 class ConsoleIT {
-    private static final int BASE_PORT = 22_040;
+    private static final int BASE_PORT = TestPorts.base(1);
     private static final String MARKUP = "<img src=x onerror=\"document.title='run'\">";
 
     @TempDir
@@ -41,7 +42,7 @@ class ConsoleIT {
     static void start() throws Exception {
         browser = Browser.open(directory.resolve("profile"));
         cli = new Cli(directory.resolve("state"));
-        ok("quorum", "up", "--nodes", "1", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
+        cli.ok("quorum", "up", "--nodes", "1", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
         admin = RunningConsole.start(context());
         serving = Instant.now();
         admin.post("/meshkit/clusters", """
@@ -55,12 +56,6 @@ class ConsoleIT {
 
     private static Path context() {
         return directory.resolve("state").resolve("quorum");
-    }
-
-    private static String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        return result.out();
     }
 
     @AfterAll
@@ -132,7 +127,7 @@ class ConsoleIT {
         visit(admin, "#mesh?peer=peer-0005");
         browser.awaitText("Who changed it");
 
-        ok("mesh", "peers", "cordon", "peer-0005", "--reason", "it is hot");
+        cli.ok("mesh", "peers", "cordon", "peer-0005", "--reason", "it is hot");
 
         browser.awaitText("cordoned since");
         browser.awaitText("it is hot");
@@ -156,10 +151,10 @@ class ConsoleIT {
     }
 
     private static Path contextOf(String principal, String role) throws IOException {
-        ok("mesh", "access", "bindings", "grant", "--principal", principal, "--role", role);
+        cli.ok("mesh", "access", "bindings", "grant", "--principal", principal, "--role", role);
         Path context = Files.createDirectories(directory.resolve(principal));
         Files.writeString(
-                context.resolve("token"), ok("mesh", "access", "tokens", "issue", principal, "--secret-only"));
+                context.resolve("token"), cli.ok("mesh", "access", "tokens", "issue", principal, "--secret-only"));
         Files.writeString(
                 context.resolve("client.yaml"),
                 Files.readString(context().resolve("client.yaml"))
@@ -186,7 +181,7 @@ class ConsoleIT {
 
     @Test
     void approval_isAskedForGivenAndUsed_orRejected() throws Exception {
-        ok("mesh", "policies", "put", "drains", "--verb", "DrainPeer", "--require-approvals", "1");
+        cli.ok("mesh", "policies", "put", "drains", "--verb", "DrainPeer", "--require-approvals", "1");
         Path other = contextOf("colleague", "mesh.admin");
         visit(admin, "#mesh?peer=peer-0009");
         browser.press("Drain");
@@ -199,7 +194,7 @@ class ConsoleIT {
         assertThat(browser.text()).contains("0 of 1").doesNotContain("Approve");
         String mine = browser.eval("document.querySelector('.approval a').innerText");
 
-        ok("mesh", "approvals", "approve", mine, "--yes", "--context", other.toString());
+        cli.ok("mesh", "approvals", "approve", mine, "--yes", "--context", other.toString());
         browser.awaitText("1 of 1");
         visit(admin, "#mesh?peer=peer-0009");
         browser.press("Drain");
@@ -210,7 +205,7 @@ class ConsoleIT {
 
         visit(admin, "#approvals");
         browser.awaitText("No change waits");
-        ok(
+        cli.ok(
                 "mesh",
                 "peers",
                 "drain",

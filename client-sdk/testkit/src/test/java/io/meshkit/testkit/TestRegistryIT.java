@@ -16,9 +16,11 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 @RegistryTest
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Isolated("It changes system properties.")
 class TestRegistryIT {
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
 

@@ -8,11 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A member that fetches a checkpoint has it installed whoever leads by then. */
+@Order(1)
 class CatchingUpTest {
     /** Takes no snapshots by itself; drops all log that one covers. */
     private static final SnapshotPolicy BY_HAND = new SnapshotPolicy(100_000, Duration.ofMinutes(10), 0, 0, 8192);

@@ -9,10 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** With election timeouts far longer than it takes to see that a leader is gone. */
+@Order(1)
 class EarlyElectionTest {
     private static final RaftTimeouts LONG_TIMEOUTS = new RaftTimeouts(
             Duration.ofSeconds(15),

@@ -18,10 +18,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Members whose data directory has forgotten what they acknowledged. */
+@Order(1)
 class LostDataTest {
     private static final SnapshotPolicy SNAPSHOTS = new SnapshotPolicy(200, Duration.ofMinutes(10), 100, 1 << 20);
 

@@ -41,8 +41,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** One real member, to which the test speaks as its leader. */
+@Isolated("It injects code into every Ratis server of the JVM.")
 class RaftPortTest {
     private static final NodeId FOLLOWER = TestQuorum.node(1);
     private static final NodeId LEADER = TestQuorum.node(2);

@@ -18,6 +18,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * Why reads do not rest on Ratis's LINEARIZABLE option (ADR-0002): of one isolated leader, at one moment, Ratis's own
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>Ratis skips the confirmation for an index that a majority has confirmed once in this term. If the first half of
  * this test ever fails with a newer Ratis, that has been mended there, and ADR-0002 can be looked at again.
  */
+@Isolated("It injects faults into every Ratis server of the JVM.")
 class StaleReadTest {
     private static final long DEADLINE_MS = 2_000;
 

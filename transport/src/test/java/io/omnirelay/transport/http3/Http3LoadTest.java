@@ -30,11 +30,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Many streams and connections at once, and callers that take nothing: all are served, and memory stays bounded. */
 @Timeout(240)
+@Isolated("It measures the direct memory of the JVM.")
 class Http3LoadTest {
     private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(90);
 

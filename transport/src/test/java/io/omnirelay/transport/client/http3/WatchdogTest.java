@@ -20,11 +20,13 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Connections whose server goes without a word. Their timeouts are longer than a test may take. */
 @Timeout(120)
+@Order(1)
 class WatchdogTest {
     private static final Duration NEVER = Duration.ofMinutes(10);
     private static final CallOptions BEATING =
