@@ -73,6 +73,8 @@
     <!-- On two cores the common pool has one thread, which a blocked test would keep from all other tests. -->
     <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.pool>
     <test.jvm.args/>
+    <!-- The output of concurrent tests would be unreadable on the console. It is in target/*-reports. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Test classes of a module that run at the same time, in one JVM. They mostly wait for elections, leases and timeouts. -->
     <test.parallelism>4</test.parallelism>
     <it.parallelism>3</it.parallelism>
@@ -87,6 +89,8 @@
     </junit.parameters>
     <!-- The JUnit tag expression that selects the *IT classes of a tier (docs/development.md). -->
     <it.tier>core</it.tier>
+    <!-- Classes below target/ that are compiled apart from the others, and never analyzed. -->
+    <generated.classes/>
     <!-- What javadoc must find right. Comments may be missing: house style. -->
     <javadoc.lint>all,-missing</javadoc.lint>
     <flatten.mode>ossrh</flatten.mode>
@@ -665,7 +669,6 @@
               <palantirJavaFormat>
                 <version>${palantir-java-format.version}</version>
               </palantirJavaFormat>
-              <removeUnusedImports/>
             </java>
           </configuration>
         </plugin>
@@ -967,7 +970,7 @@
                 <configuration>
                   <target>
                     <delete>
-                      <fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class" erroronmissingdir="false">
+                      <fileset dir="${project.build.directory}" includes="classes/**/*.class,test-classes/**/*.class" excludes="${generated.classes}" erroronmissingdir="false">
                         <depend targetdir="${project.build.directory}" granularity="0">
                           <mergemapper to="analyzed"/>
                         </depend>
@@ -978,7 +981,7 @@
               </execution>
               <execution>
                 <id>mark-classes-analyzed</id>
-                <phase>process-test-classes</phase>
+                <phase>test-compile</phase>
                 <goals>
                   <goal>run</goal>
                 </goals>

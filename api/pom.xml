@@ -19,6 +19,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <!-- Generated from the protos, whose comments are no HTML. -->
     <javadoc.lint>none</javadoc.lint>
+    <generated.classes>classes/**/v1/**,classes/io/meshkit/options/**</generated.classes>
     <descriptor-set.directory>${project.build.directory}/generated-resources/protobuf</descriptor-set.directory>
   </properties>
 
@@ -73,6 +74,37 @@
       </resource>
     </resources>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-compiler-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The generated code is the largest part of the build. Compiled apart, it needs no analysis, and a full build
+                 can use the classes of a quick one. -->
+            <id>generated-code</id>
+            <phase>process-sources</phase>
+            <goals>
+              <goal>compile</goal>
+            </goals>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.directory}/generated-sources/protobuf/java</root>
+                <root>${project.build.directory}/generated-sources/protobuf/grpc-java</root>
+              </compileSourceRoots>
+              <annotationProcessorPaths combine.self="override"/>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+          <execution>
+            <id>default-compile</id>
+            <configuration>
+              <compileSourceRoots>
+                <root>${project.build.sourceDirectory}</root>
+              </compileSourceRoots>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>

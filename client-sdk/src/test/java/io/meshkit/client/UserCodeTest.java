@@ -126,7 +126,8 @@ class UserCodeTest {
     }
 
     private void campaign(BlockingQueue<String> told, int times) {
-        client.leadership("s").campaign("me", Duration.ofMillis(300), why -> {
+        // Long enough that the first keep-alive is answered before the TTL passes, also on a busy machine.
+        client.leadership("s").campaign("me", Duration.ofSeconds(6), why -> {
             told.add(why);
             if (times > 1) {
                 campaign(told, times - 1);
