@@ -778,6 +778,14 @@
             <arg>-Xlint:cast,fallthrough,finally,overrides,rawtypes,removal,static,try,unchecked,varargs</arg>
           </compilerArgs>
         </configuration>
+        <executions>
+          <execution>
+            <id>default-testCompile</id>
+            <configuration>
+              <proc>none</proc>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
 
       <plugin>
