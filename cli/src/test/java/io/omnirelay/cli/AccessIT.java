@@ -69,7 +69,7 @@ class AccessIT {
     void teamsOfThePage_mayDoTheirJob_andNothingElse() throws Exception {
         List<String[]> commands = commands();
         assertThat(commands).hasSizeBetween(4, 8);
-        commands.forEach(this::ok);
+        commands.forEach(cli::ok);
 
         try (Stream<Path> files = Files.list(directory.resolve("edge"))) {
             for (Path file : files.toList()) {
