@@ -42,6 +42,10 @@
     </dependency>
     <dependency>
       <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-process</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meshkit</groupId>
       <artifactId>meshkit-bench</artifactId>
       <scope>runtime</scope>
     </dependency>

@@ -103,6 +103,7 @@ class ArchitectureTest {
                                     "io.meshkit.client..",
                                     "io.meshkit.probes",
                                     "io.meshkit.jepsen..",
+                                    "io.meshkit.process",
                                     "io.omnirelay.transport..",
                                     "io.omnirelay.pki"))),
             new Layer(

@@ -1,5 +1,7 @@
 package io.meshkit.bench.systems;
 
+import io.meshkit.process.NodeGroup;
+import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.util.List;
 
@@ -8,21 +10,18 @@ import java.util.List;
  *
  * <p>{@link #start} returns when the processes run; that they serve is seen by asking them.
  */
-public interface Contender extends AutoCloseable {
+public abstract class Contender implements AutoCloseable {
     /** A node that runs. */
-    record Member(String name, long pid) {}
+    public record Member(String name, long pid) {}
+
+    private final NodeGroup group;
+
+    Contender(List<SupervisedProcess> nodes) {
+        this.group = new NodeGroup(nodes);
+    }
 
     /** What it is and how it is set up, for people, on one line. */
-    String description();
-
-    /** The names of its nodes. */
-    List<String> nodes();
-
-    /** Starts every node that does not run. What they kept is there again. */
-    void start() throws IOException;
-
-    /** The nodes that run, in the order of their names. */
-    List<Member> members();
+    public abstract String description();
 
     /**
      * A new client.
@@ -30,16 +29,39 @@ public interface Contender extends AutoCloseable {
      * @param transport of the registry's client, or empty for its own choice; other systems have one only
      * @param nodes     those that it may ask, at least one
      */
-    Driver open(Dataset dataset, String transport, List<String> nodes) throws IOException;
+    public abstract Driver open(Dataset dataset, String transport, List<String> nodes) throws IOException;
+
+    /** The names of its nodes. */
+    public List<String> nodes() {
+        return group.nodes().stream().map(SupervisedProcess::id).toList();
+    }
+
+    /** The nodes that run, in the order of their names. */
+    public List<Member> members() {
+        return group.nodes().stream()
+                .flatMap(node -> node.pid().stream().mapToObj(pid -> new Member(node.id(), pid)))
+                .toList();
+    }
+
+    /** Starts every node that does not run. What they kept is there again. */
+    public void start() throws IOException {
+        group.start();
+    }
 
     /** Ends a node by signal 9 and waits for its end. */
-    void kill(String node) throws InterruptedException;
+    public void kill(String node) throws IOException, InterruptedException {
+        group.kill(node);
+    }
 
     /** Ends all nodes in good order. */
-    void stop() throws InterruptedException;
+    public void stop() throws InterruptedException {
+        group.stop();
+    }
 
     @Override
-    default void close() throws InterruptedException {
-        stop();
+    public void close() throws InterruptedException {
+        try (group) {
+            group.stop();
+        }
     }
 }

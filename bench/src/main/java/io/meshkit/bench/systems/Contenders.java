@@ -1,5 +1,6 @@
 package io.meshkit.bench.systems;
 
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,10 @@ public enum Contenders {
     ETCD("etcd") {
         @Override
         public Contender make(Path directory, int basePort) throws IOException {
-            Path binary = Commands.find("etcd")
+            Path binary = Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                    .map(entry -> Path.of(entry, "etcd"))
+                    .filter(Files::isExecutable)
+                    .findFirst()
                     .orElseThrow(() -> new NotInstalledException("etcd is not installed", "apt install etcd-server"));
             return Etcd.make(binary, directory, basePort);
         }

@@ -2,10 +2,13 @@ package io.meshkit.bench.systems;
 
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.maintenance.StatusResponse;
+import io.meshkit.process.Commands;
 import io.meshkit.process.NodeProcess;
+import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,18 +19,17 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Three etcd processes: durable writes as they come, neither TLS nor authentication. */
-final class Etcd implements Contender {
+final class Etcd extends Contender {
     private static final int NODES = 3;
     private static final int STATUS_WITHIN_S = 5;
     /** Above what a run writes: the default of 2 GiB would stop a long one. */
     private static final long QUOTA_BYTES = 8L << 30;
 
-    private final Nodes nodes;
     private final Map<String, String> uris;
     private final String version;
 
-    private Etcd(Nodes nodes, Map<String, String> uris, String version) {
-        this.nodes = nodes;
+    private Etcd(List<SupervisedProcess> nodes, Map<String, String> uris, String version) {
+        super(nodes);
         this.uris = uris;
         this.version = version;
     }
@@ -42,50 +44,32 @@ final class Etcd implements Contender {
         String cluster = peers.entrySet().stream()
                 .map(peer -> peer.getKey() + "=" + peer.getValue())
                 .collect(Collectors.joining(","));
-        Map<String, NodeProcess.Spec> specs = new LinkedHashMap<>();
+        List<SupervisedProcess> nodes = new ArrayList<>();
         for (String name : uris.keySet()) {
             Path home = Files.createDirectories(directory.resolve(name));
-            specs.put(
-                    name,
-                    new NodeProcess.Spec(
-                            List.of(
-                                    binary.toString(),
-                                    "--name=" + name,
-                                    "--data-dir=" + home.resolve("data"),
-                                    "--listen-client-urls=" + uris.get(name),
-                                    "--advertise-client-urls=" + uris.get(name),
-                                    "--listen-peer-urls=" + peers.get(name),
-                                    "--initial-advertise-peer-urls=" + peers.get(name),
-                                    "--initial-cluster=" + cluster,
-                                    "--initial-cluster-token=bench",
-                                    "--quota-backend-bytes=" + QUOTA_BYTES,
-                                    "--logger=zap",
-                                    "--log-level=error"),
-                            home,
-                            home.resolve("console.log"),
-                            Map.of()));
+            List<String> command = List.of(
+                    binary.toString(),
+                    "--name=" + name,
+                    "--data-dir=" + home.resolve("data"),
+                    "--listen-client-urls=" + uris.get(name),
+                    "--advertise-client-urls=" + uris.get(name),
+                    "--listen-peer-urls=" + peers.get(name),
+                    "--initial-advertise-peer-urls=" + peers.get(name),
+                    "--initial-cluster=" + cluster,
+                    "--initial-cluster-token=bench",
+                    "--quota-backend-bytes=" + QUOTA_BYTES,
+                    "--logger=zap",
+                    "--log-level=error");
+            nodes.add(SupervisedProcess.of(
+                    name, new NodeProcess.Spec(command, home, home.resolve("console.log"), Map.of())));
         }
-        return new Etcd(new Nodes(specs), uris, Commands.firstLine(binary.toString(), "--version"));
+        String version = Commands.run(binary.toString(), "--version");
+        return new Etcd(nodes, uris, version.lines().findFirst().orElse(""));
     }
 
     @Override
     public String description() {
         return version + "; jetcd; no TLS, no authentication";
-    }
-
-    @Override
-    public List<String> nodes() {
-        return nodes.names();
-    }
-
-    @Override
-    public void start() throws IOException {
-        nodes.start();
-    }
-
-    @Override
-    public List<Member> members() {
-        return nodes.members();
     }
 
     @Override
@@ -111,15 +95,5 @@ final class Etcd implements Contender {
             }
         }
         return "";
-    }
-
-    @Override
-    public void kill(String node) throws InterruptedException {
-        nodes.kill(node);
-    }
-
-    @Override
-    public void stop() throws InterruptedException {
-        nodes.stop();
     }
 }

@@ -1,6 +1,8 @@
 package io.meshkit.bench.systems;
 
+import io.meshkit.process.Jvm;
 import io.meshkit.process.NodeProcess;
+import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -14,17 +16,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Three ZooKeeper processes on the Java that runs this: durable writes as they come, no TLS, no authentication. */
-final class ZooKeepers implements Contender {
+final class ZooKeepers extends Contender {
     private static final int NODES = 3;
     private static final int PORTS_PER_NODE = 3;
     private static final int STATUS_WITHIN_MS = 2_000;
     private static final String MAIN_CLASS = "org.apache.zookeeper.server.quorum.QuorumPeerMain";
 
-    private final Nodes nodes;
     private final Map<String, Integer> clientPorts;
 
-    private ZooKeepers(Nodes nodes, Map<String, Integer> clientPorts) {
-        this.nodes = nodes;
+    private ZooKeepers(List<SupervisedProcess> nodes, Map<String, Integer> clientPorts) {
+        super(nodes);
         this.clientPorts = clientPorts;
     }
 
@@ -35,7 +36,7 @@ final class ZooKeepers implements Contender {
             int port = basePort + PORTS_PER_NODE * i;
             servers.add("server." + (i + 1) + "=127.0.0.1:" + (port + 1) + ":" + (port + 2));
         }
-        Map<String, NodeProcess.Spec> specs = new LinkedHashMap<>();
+        List<SupervisedProcess> nodes = new ArrayList<>();
         Map<String, Integer> clientPorts = new LinkedHashMap<>();
         for (int i = 0; i < NODES; i++) {
             String name = "zookeeper-" + (i + 1);
@@ -57,23 +58,13 @@ final class ZooKeepers implements Contender {
                     "autopurge.purgeInterval=1"));
             settings.addAll(servers);
             Path config = Files.writeString(home.resolve("zoo.cfg"), String.join("\n", settings) + "\n");
-            specs.put(
-                    name,
-                    new NodeProcess.Spec(
-                            List.of(
-                                    Path.of(System.getProperty("java.home"), "bin", "java")
-                                            .toString(),
-                                    "-Xms128m",
-                                    "-Xmx1g",
-                                    "-cp",
-                                    jar.toString(),
-                                    MAIN_CLASS,
-                                    config.toString()),
-                            home,
-                            home.resolve("console.log"),
-                            Map.of()));
+            // Not Jvm.command: a system that is measured keeps the JVM's default compiler and collector.
+            List<String> command =
+                    List.of(Jvm.JAVA, "-Xms128m", "-Xmx1g", "-cp", jar.toString(), MAIN_CLASS, config.toString());
+            nodes.add(SupervisedProcess.of(
+                    name, new NodeProcess.Spec(command, home, home.resolve("console.log"), Map.of())));
         }
-        return new ZooKeepers(new Nodes(specs), clientPorts);
+        return new ZooKeepers(nodes, clientPorts);
     }
 
     @Override
@@ -87,21 +78,6 @@ final class ZooKeepers implements Contender {
                 .replaceFirst("^Zookeeper version: ([0-9.]+).*", "$1");
         return "ZooKeeper " + version + " on Java " + Runtime.version().feature()
                 + "; its own client; no TLS, no authentication";
-    }
-
-    @Override
-    public List<String> nodes() {
-        return nodes.names();
-    }
-
-    @Override
-    public void start() throws IOException {
-        nodes.start();
-    }
-
-    @Override
-    public List<Member> members() {
-        return nodes.members();
     }
 
     @Override
@@ -129,15 +105,5 @@ final class ZooKeepers implements Contender {
         } catch (IOException e) {
             return "";
         }
-    }
-
-    @Override
-    public void kill(String node) throws InterruptedException {
-        nodes.kill(node);
-    }
-
-    @Override
-    public void stop() throws InterruptedException {
-        nodes.stop();
     }
 }

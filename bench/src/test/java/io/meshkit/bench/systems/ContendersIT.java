@@ -2,6 +2,7 @@ package io.meshkit.bench.systems;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.process.FreePorts;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -17,6 +18,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The other systems as real processes. That of the registry itself is run by the smoke checks. */
 class ContendersIT {
+    /** The tests of other modules, which may run at the same time, use other ranges. */
+    private static final int FIRST_PORT = 7_000;
+
+    private static final int PORTS = 10;
     private static final int WITHIN_S = 60;
     private static final Dataset DATASET = Dataset.of("bench", 10, 1024);
 
@@ -63,7 +68,7 @@ class ContendersIT {
     /** Skips with the reason where it is not installed. */
     private Contender make(Contenders which) throws Exception {
         try {
-            return which.make(directory, FreePorts.base(which == Contenders.ETCD ? 0 : 20));
+            return which.make(directory, FreePorts.block(PORTS, FIRST_PORT));
         } catch (Contenders.NotInstalledException e) {
             return Assumptions.abort(e.getMessage() + ": " + e.remedy());
         }

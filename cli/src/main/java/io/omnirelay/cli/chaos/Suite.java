@@ -6,6 +6,8 @@ import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_VALID;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.process.Omnirelay;
+import io.meshkit.process.ScratchQuorum;
 import io.meshkit.v1.Scenario;
 import io.meshkit.v1.SuiteResult;
 import io.omnirelay.cli.mesh.Session;
@@ -58,15 +60,15 @@ final class Suite implements AutoCloseable {
         return result;
     }
 
-    private Path context(Scenario scenario) throws IOException {
+    private Path context(Scenario scenario) throws IOException, InterruptedException {
         if (flags.context != null) {
             return flags.context;
         }
         if (scratch == null || scratchNodes != ScenarioLint.nodes(scenario)) {
             close();
             scratchNodes = ScenarioLint.nodes(scenario);
-            scratch = new ScratchQuorum(out.resolve(scenario.getId()).resolve("logs"));
-            scratch.start(scratchNodes, flags.basePort);
+            scratch = ScratchQuorum.temporary(out.resolve(scenario.getId()).resolve("logs"), Omnirelay.own());
+            scratch.up("--chaos", "--nodes=" + scratchNodes, "--base-port=" + flags.basePort);
         }
         return scratch.context();
     }

@@ -5,7 +5,8 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.jepsen.net.Network;
-import io.meshkit.jepsen.os.Commands;
+import io.meshkit.process.NodeGroup;
+import io.meshkit.process.Omnirelay;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -79,10 +80,8 @@ public final class Cluster implements AutoCloseable {
             throws IOException {
         Map<String, String> hosts = network.addresses();
         hosts.keySet().removeIf(host -> !host.startsWith(prefix));
-        Commands.run(
-                first.omnirelay(List.of(
-                        "quorum", "init", "--data", directory.toString(), "--host", String.join(",", hosts.values()))),
-                "");
+        Omnirelay.onClassPath(first.classPath())
+                .run("quorum", "init", "--data", directory.toString(), "--host", String.join(",", hosts.values()));
         return new Cluster(directory, network, prefix, ClientContext.load(directory), first);
     }
 
@@ -265,6 +264,15 @@ public final class Cluster implements AutoCloseable {
             answers = ask();
         }
         return answers;
+    }
+
+    /**
+     * Waits until every node can serve.
+     *
+     * @throws IOException with the end of the log, if a node has ended or the time is up
+     */
+    public void requireReady(Duration limit) throws IOException, InterruptedException {
+        NodeGroup.awaitReady(nodes(), () -> isReady(ask()), limit);
     }
 
     /** Whether every node can serve and all agree on the leader. */

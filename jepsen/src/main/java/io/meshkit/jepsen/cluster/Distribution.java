@@ -1,5 +1,6 @@
 package io.meshkit.jepsen.cluster;
 
+import io.meshkit.process.Jvm;
 import java.io.File;
 import java.io.IOException;
 import java.net.URISyntaxException;
@@ -22,30 +23,21 @@ public record Distribution(String classPath, Path server, List<String> cache) {
     private static final String CACHE_PROPERTY = "omnirelay.server.cache";
 
     private static final String SERVER = "io.meshkit.server.RegistryServer";
-    private static final String COMMAND_LINE = "io.omnirelay.cli.Main";
     private static final String JEPSEN = "io.meshkit.jepsen.Main";
     private static final String SERVER_JAR = "meshkit-server-*.jar";
 
-    /** Tests start many servers for a short time: the quick compiler alone is fastest. */
-    private static final List<String> SERVER_FLAGS = List.of(
-            "-Xms128m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:+ExitOnOutOfMemoryError");
+    private static final List<String> SERVER_FLAGS = List.of("-Xms128m", "-Xmx512m", "-XX:+ExitOnOutOfMemoryError");
 
     /** The cache fits only such objects. To compile ahead what it has profiles of would take longer than the start. */
     private static final List<String> WITH_CACHE =
             List.of("-XX:+UseCompactObjectHeaders", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTReplayTraining");
 
-    private static final List<String> JEPSEN_FLAGS =
-            List.of("-Xms256m", "-Xmx2g", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-
-    private static final List<String> BRIEF_FLAGS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-
-    private static final List<String> APPLICATION_FLAGS =
-            List.of("-Xms64m", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    private static final List<String> JEPSEN_FLAGS = List.of("-Xms256m", "-Xmx2g");
+    private static final List<String> APPLICATION_FLAGS = List.of("-Xms64m", "-Xmx256m");
 
     /** The distribution of this program. */
     public static Distribution own() {
-        String classPath = System.getProperty("java.class.path");
-        Path server = Stream.of(classPath.split(File.pathSeparator))
+        Path server = Stream.of(Jvm.CLASS_PATH.split(File.pathSeparator))
                 .map(Path::of)
                 .filter(entry -> entry.getFileSystem()
                         .getPathMatcher("glob:**/" + SERVER_JAR)
@@ -53,7 +45,7 @@ public record Distribution(String classPath, Path server, List<String> cache) {
                 .findFirst()
                 .orElse(Path.of(SERVER_JAR));
         return new Distribution(
-                classPath,
+                Jvm.CLASS_PATH,
                 server.toAbsolutePath().normalize(),
                 System.getProperty(CACHE_PROPERTY, "").lines().toList());
     }
@@ -89,19 +81,14 @@ public record Distribution(String classPath, Path server, List<String> cache) {
         if (!given.isEmpty()) {
             flags.addAll(List.of(given.split("\\s+")));
         }
-        return java(flags, classPath, SERVER, arguments);
-    }
-
-    /** The command line of {@code omnirelay}. */
-    public List<String> omnirelay(List<String> arguments) {
-        return java(BRIEF_FLAGS, classPath, COMMAND_LINE, arguments);
+        return Jvm.command(flags, classPath, SERVER, arguments);
     }
 
     /** The command line of this program. */
     public static List<String> jepsen(List<String> arguments) {
         List<String> flags = new ArrayList<>(JEPSEN_FLAGS);
         flags.add(cacheProperty(own().cache()));
-        return java(flags, own().classPath(), JEPSEN, arguments);
+        return Jvm.command(flags, own().classPath(), JEPSEN, arguments);
     }
 
     /** The JVM flag that tells this program of its servers' cache, which must be of the same jars. */
@@ -118,7 +105,7 @@ public record Distribution(String classPath, Path server, List<String> cache) {
         } catch (URISyntaxException e) {
             throw new IllegalStateException("it is not known where " + program + " is from", e);
         }
-        return java(APPLICATION_FLAGS, module + File.pathSeparator + classPath, program.getName(), arguments);
+        return Jvm.command(APPLICATION_FLAGS, module + File.pathSeparator + classPath, program.getName(), arguments);
     }
 
     /** Whether the process has this version's server jar open, according to the kernel. */
@@ -141,18 +128,5 @@ public record Distribution(String classPath, Path server, List<String> cache) {
         } catch (IOException e) {
             return false; // Closed just now, or not a file.
         }
-    }
-
-    private static List<String> java(List<String> flags, String classPath, String mainClass, List<String> arguments) {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.add("--enable-native-access=ALL-UNNAMED");
-        command.add("--sun-misc-unsafe-memory-access=allow");
-        command.addAll(flags);
-        command.add("-cp");
-        command.add(classPath);
-        command.add(mainClass);
-        command.addAll(arguments);
-        return command;
     }
 }

@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.disk;
 
-import io.meshkit.jepsen.os.Commands;
+import io.meshkit.process.Commands;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -6,6 +6,7 @@ import io.meshkit.jepsen.os.Capability;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -24,7 +25,7 @@ final class DiskFullNemesis implements Nemesis {
     private static final long SHOWN_LIMIT_MS = 20_000;
 
     /** From the first message about it to the halt. A start before that would do nothing, as the node still runs. */
-    private static final long HALT_LIMIT_MS = 5_000;
+    private static final Duration HALT_LIMIT = Duration.ofSeconds(5);
 
     private static final long PAUSE_MS = 50;
 
@@ -66,7 +67,7 @@ final class DiskFullNemesis implements Nemesis {
             awaitShown(node, from);
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();
             evidence.put("lines of the node's own log about it", lines(node, from));
-            if (node.awaitEnd(HALT_LIMIT_MS)) {
+            if (node.awaitEnd(HALT_LIMIT)) {
                 evidence.put("stopped itself", 1L);
             }
             small.empty();

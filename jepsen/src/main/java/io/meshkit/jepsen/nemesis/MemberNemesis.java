@@ -6,6 +6,7 @@ import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.os.Capability;
 import io.meshkit.raft.FatalHandler;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * current members. Evidence: what the members and the journal report about the members, and how the removed node ended.
  */
 final class MemberNemesis implements Nemesis {
-    private static final long END_LIMIT_MS = 30_000;
+    private static final Duration END_LIMIT = Duration.ofSeconds(30);
 
     private int changes;
 
@@ -160,7 +161,7 @@ final class MemberNemesis implements Nemesis {
             if (led) {
                 evidence.put("led before", 1L);
             }
-            if (!leaver.awaitEnd(END_LIMIT_MS)) {
+            if (!leaver.awaitEnd(END_LIMIT)) {
                 leaver.kill(); // A removed node should have ended by itself.
                 evidence.put("did not end by itself", 1L);
             } else if (Integer.valueOf(FatalHandler.REMOVED_STATUS).equals(leaver.exitCode())) {

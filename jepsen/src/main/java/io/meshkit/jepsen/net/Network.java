@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.net;
 
-import io.meshkit.jepsen.os.Commands;
+import io.meshkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.meshkit.jepsen.os;
 
+import io.meshkit.process.Commands;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;

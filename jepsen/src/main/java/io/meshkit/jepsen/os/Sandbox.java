@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.os;
 
+import io.meshkit.process.Cleanup;
+import io.meshkit.process.Commands;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -59,30 +61,19 @@ public record Sandbox(List<String> prefix) {
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
-        Thread stopper = new Thread(() -> stop(unshare), "stop-sandbox");
-        Runtime.getRuntime().addShutdownHook(stopper);
-        try {
-            int exitCode = unshare.waitFor();
-            Runtime.getRuntime().removeShutdownHook(stopper);
-            return exitCode;
-        } finally {
-            unshare.destroyForcibly();
+        try (Cleanup _ = new Cleanup("stop-sandbox", () -> stop(unshare))) {
+            return unshare.waitFor();
         }
     }
 
-    private static void stop(Process unshare) {
+    private static void stop(Process unshare) throws InterruptedException {
         try {
             unshare.getOutputStream().close();
+            unshare.waitFor(GRACE_SECONDS, TimeUnit.SECONDS);
         } catch (IOException e) {
             // It has ended already.
-        }
-        try {
-            if (!unshare.waitFor(GRACE_SECONDS, TimeUnit.SECONDS)) {
-                unshare.destroyForcibly(); // And with it, by --kill-child, everything inside.
-            }
-        } catch (InterruptedException e) {
-            unshare.destroyForcibly();
-            Thread.currentThread().interrupt();
+        } finally {
+            unshare.destroyForcibly(); // And with it, by --kill-child, everything inside.
         }
     }
 }

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /** Asks again until a region gives the wanted answer. */
 final class Patiently {
-    private static final Duration LIMIT = Duration.ofSeconds(240);
+    static final Duration LIMIT = Duration.ofSeconds(240);
     private static final long PAUSE_MS = 100;
 
     private Patiently() {}

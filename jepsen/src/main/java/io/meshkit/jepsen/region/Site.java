@@ -35,15 +35,7 @@ public record Site(String name, Cluster cluster, MeshKitClient admin) {
     }
 
     void awaitReady() throws IOException, InterruptedException {
-        Patiently.until(
-                name + " to get ready",
-                cluster::ask,
-                answers -> cluster.isReady(answers) || !cluster.unwantedEnds().isEmpty());
-        for (Node node : cluster.nodes()) {
-            if (!node.isRunning()) {
-                throw new IOException(node.id() + " of " + name + " has ended: " + node.lastLines(20));
-            }
-        }
+        cluster.requireReady(Patiently.LIMIT);
     }
 
     Region describe() {

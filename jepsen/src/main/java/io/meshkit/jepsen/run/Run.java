@@ -162,10 +162,7 @@ final class Run {
         for (Node node : cluster.nodes()) {
             node.start();
         }
-        if (!cluster.isReady(cluster.awaitReady(START_LIMIT))) {
-            throw new IOException("the quorum does not get ready within " + START_LIMIT.toSeconds() + " s; "
-                    + cluster.nodes().get(0).lastLines(20));
-        }
+        cluster.requireReady(START_LIMIT);
     }
 
     private void leadIn(Load load) throws InterruptedException {

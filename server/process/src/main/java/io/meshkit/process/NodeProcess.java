@@ -36,7 +36,7 @@ public final class NodeProcess {
         }
     }
 
-    private NodeProcess(Process process, Path console) {
+    NodeProcess(Process process, Path console) {
         this.process = process;
         this.console = console;
     }

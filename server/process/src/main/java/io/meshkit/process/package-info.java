@@ -1,4 +1,8 @@
-/** Processes of nodes, as tests, jepsen and bench start, pause and kill them. */
+/**
+ * Starts, supervises and ends the processes of nodes. Used by tests, {@code jepsen}, {@code bench} and {@code chaos}.
+ *
+ * <p>Invariant: it depends on no other module, and knows the command line only by the name of its main class.
+ */
 @NullMarked
 package io.meshkit.process;
 

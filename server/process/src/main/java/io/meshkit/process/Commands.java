@@ -1,0 +1,105 @@
+package io.meshkit.process;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs a program to its end and collects its output. Thread-safe. */
+public final class Commands {
+    /** A system tool that takes longer counts as hanging. */
+    private static final Duration TOOL_LIMIT = Duration.ofSeconds(60);
+
+    private static final Duration STOP_GRACE = Duration.ofSeconds(10);
+
+    private Commands() {}
+
+    /**
+     * The result of running a program.
+     *
+     * @param exitCode -1 if it could not be started or did not end in time
+     * @param output   both streams, interleaved
+     */
+    public record Outcome(int exitCode, String output) {
+        public boolean succeeded() {
+            return exitCode == 0;
+        }
+
+        String outputOrThrow(String command) throws IOException {
+            if (!succeeded()) {
+                throw new IOException(command + " ended with " + exitCode + ": " + output.strip());
+            }
+            return output;
+        }
+    }
+
+    /** Runs a tool that must succeed. */
+    public static String run(String... command) throws IOException {
+        return run(List.of(command), "");
+    }
+
+    /**
+     * Runs a tool that must succeed.
+     *
+     * @param input for its standard input
+     * @return what it printed
+     * @throws IOException with its output, if it failed
+     */
+    public static String run(List<String> command, String input) throws IOException {
+        return attempt(command, input).outputOrThrow(String.join(" ", command));
+    }
+
+    /** Runs a tool that may fail or be absent. */
+    public static Outcome attempt(List<String> command, String input) throws InterruptedIOException {
+        return attempt(new ProcessBuilder(command), input, TOOL_LIMIT);
+    }
+
+    /** Runs a program that may fail or be absent, and stops it when the limit has passed. */
+    public static Outcome attempt(ProcessBuilder program, String input, Duration limit) throws InterruptedIOException {
+        Path given = null;
+        Path printed = null;
+        Process process = null;
+        try {
+            // Files, not pipes: a child that the program leaves behind with its output open would block a pipe's
+            // reader.
+            given = Files.writeString(Files.createTempFile("meshkit-", ".in"), input);
+            printed = Files.createTempFile("meshkit-", ".out");
+            process = program.redirectInput(given.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(printed.toFile())
+                    .start();
+            if (process.waitFor(limit)) {
+                return new Outcome(process.exitValue(), read(printed));
+            }
+            var unused = new NodeProcess(process, printed).stop(STOP_GRACE);
+            return new Outcome(-1, "did not end within " + limit.toSeconds() + " s\n" + read(printed));
+        } catch (IOException e) {
+            return new Outcome(-1, String.valueOf(e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(
+                    "interrupted while waiting for " + program.command().getFirst());
+        } finally {
+            if (process != null) {
+                process.destroy();
+            }
+            delete(given);
+            delete(printed);
+        }
+    }
+
+    /** Unlike {@link Files#readString}, this accepts malformed text. */
+    private static String read(Path file) throws IOException {
+        return new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+    }
+
+    private static void delete(@Nullable Path file) {
+        if (file != null && !file.toFile().delete()) {
+            file.toFile().deleteOnExit();
+        }
+    }
+}

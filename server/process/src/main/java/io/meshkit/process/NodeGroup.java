@@ -1,0 +1,95 @@
+package io.meshkit.process;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/** Processes that start and stop together. They end with this process, unless that ends by kill -9. Thread-safe. */
+public final class NodeGroup implements AutoCloseable {
+    private static final Duration STOP_GRACE = Duration.ofSeconds(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final int LINES_SHOWN = 20;
+
+    private final List<SupervisedProcess> nodes;
+    private final Cleanup cleanup;
+
+    /** Does not start them yet. */
+    public NodeGroup(List<? extends SupervisedProcess> nodes) {
+        this.nodes = List.copyOf(nodes);
+        this.cleanup = new Cleanup("end-nodes", () -> {
+            for (SupervisedProcess node : this.nodes) {
+                node.retire();
+                var unused = node.kill();
+            }
+        });
+    }
+
+    /**
+     * Polls a condition until it holds.
+     *
+     * @param nodes the processes that must run for it to hold
+     * @throws IOException with the end of the log, as soon as one of them has ended or when the time is up
+     */
+    public static void awaitReady(List<? extends SupervisedProcess> nodes, BooleanSupplier ready, Duration limit)
+            throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        while (!ready.getAsBoolean()) {
+            for (SupervisedProcess node : nodes) {
+                requireRunning(node);
+            }
+            if (System.nanoTime() - start > limit.toNanos()) {
+                StringBuilder message = new StringBuilder("the nodes are not ready after " + limit.toSeconds() + " s");
+                nodes.forEach(node -> message.append("\n" + node.id() + ":\n" + node.lastLines(LINES_SHOWN)));
+                throw new IOException(message.toString());
+            }
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private static void requireRunning(SupervisedProcess node) throws IOException {
+        if (!node.isRunning()) {
+            throw new IOException(
+                    node.id() + " is not running; the end of " + node.console() + ":\n" + node.lastLines(LINES_SHOWN));
+        }
+    }
+
+    public List<SupervisedProcess> nodes() {
+        return nodes;
+    }
+
+    /** Starts every node that does not run. */
+    public void start() throws IOException {
+        for (SupervisedProcess node : nodes) {
+            node.start();
+        }
+    }
+
+    /**
+     * Kills a node and waits for its end.
+     *
+     * @throws IOException with the end of its log, if it was not running
+     */
+    public void kill(String id) throws IOException, InterruptedException {
+        SupervisedProcess node = nodes.stream()
+                .filter(each -> each.id().equals(id))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("there is no node " + id));
+        requireRunning(node);
+        var unused = node.kill();
+    }
+
+    /** Asks all nodes to end, and kills those that take too long. They can be started again. */
+    public void stop() throws InterruptedException {
+        nodes.forEach(SupervisedProcess::beginStop);
+        for (SupervisedProcess node : nodes) {
+            var unused = node.finishStop(STOP_GRACE);
+        }
+    }
+
+    /** Kills the nodes that still run. None starts again. */
+    @Override
+    public void close() {
+        cleanup.close();
+    }
+}

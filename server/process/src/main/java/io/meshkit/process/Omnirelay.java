@@ -1,0 +1,87 @@
+package io.meshkit.process;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Runs the {@code omnirelay} command of a distribution as a child process.
+ *
+ * @param prefix      the command line up to the first argument
+ * @param environment variables in addition to those of this process
+ */
+public record Omnirelay(List<String> prefix, Map<String, String> environment) {
+    private static final String MAIN_CLASS = "io.omnirelay.cli.Main";
+
+    /** A command that takes longer counts as hanging. */
+    static final Duration LIMIT = Duration.ofMinutes(9);
+
+    public Omnirelay {
+        prefix = List.copyOf(prefix);
+        environment = Map.copyOf(environment);
+    }
+
+    /** The command of the distribution that this process runs from. Its nodes use that distribution's AOT caches. */
+    public static Omnirelay own() {
+        List<String> paths = Stream.of("omnirelay.home", "omnirelay.aot")
+                .filter(name -> System.getProperty(name) != null)
+                .map(name -> "-D" + name + "=" + System.getProperty(name))
+                .toList();
+        return new Omnirelay(Jvm.command(paths, Jvm.CLASS_PATH, MAIN_CLASS, List.of()), Map.of());
+    }
+
+    /** The command on this class path, which may be that of another version. */
+    public static Omnirelay onClassPath(String classPath) {
+        return new Omnirelay(Jvm.command(List.of(), classPath, MAIN_CLASS, List.of()), Map.of());
+    }
+
+    /** The launcher script of the distribution in this directory, on the Java that runs this process. */
+    public static Omnirelay launcherIn(Path distribution) {
+        return new Omnirelay(
+                List.of(distribution.toAbsolutePath().resolve("bin/omnirelay").toString()),
+                Map.of("OMNIRELAY_JAVA_HOME", System.getProperty("java.home")));
+    }
+
+    /** The same command with a state directory of its own, so that it leaves the user's default quorum alone. */
+    public Omnirelay withStateIn(Path directory) {
+        Map<String, String> variables = new HashMap<>(environment);
+        variables.put("OMNIRELAY_STATE_DIR", directory.toString());
+        return new Omnirelay(prefix, variables);
+    }
+
+    /**
+     * Runs a command that must succeed.
+     *
+     * @return what it printed
+     * @throws IOException with its output, if it failed
+     */
+    public String run(String... arguments) throws IOException {
+        return attempt(arguments).outputOrThrow("omnirelay " + String.join(" ", arguments));
+    }
+
+    /** Runs a command that may fail. */
+    public Commands.Outcome attempt(String... arguments) throws InterruptedIOException {
+        return Commands.attempt(builder(arguments), "", LIMIT);
+    }
+
+    /** Starts a command in the background, and appends its output to a file. */
+    public NodeProcess start(Path console, String... arguments) throws IOException {
+        return NodeProcess.start(
+                new NodeProcess.Spec(command(arguments), Path.of("").toAbsolutePath(), console, environment));
+    }
+
+    ProcessBuilder builder(String... arguments) {
+        ProcessBuilder builder = new ProcessBuilder().command(command(arguments));
+        builder.environment().putAll(environment);
+        return builder;
+    }
+
+    private List<String> command(String... arguments) {
+        return Stream.concat(prefix.stream(), Stream.of(arguments)).toList();
+    }
+}

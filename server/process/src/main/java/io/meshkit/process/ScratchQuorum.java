@@ -1,0 +1,132 @@
+package io.meshkit.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A quorum on this machine, started by {@code omnirelay quorum up}. Its nodes would outlive that command, so this class
+ * stops them when it is closed or when this process ends, even by kill -9. Thread: one.
+ */
+public final class ScratchQuorum implements AutoCloseable {
+    private static final int LINES_SHOWN = 30;
+
+    private final Omnirelay omnirelay;
+    private final Path directory;
+    private final Path log;
+    private final Cleanup cleanup;
+    private @Nullable NodeProcess up;
+    private @Nullable Process watchdog;
+    private boolean closed;
+
+    private ScratchQuorum(Omnirelay omnirelay, Path directory, Path logs, boolean temporary) throws IOException {
+        this.directory = Files.createDirectories(directory.toAbsolutePath());
+        this.omnirelay = omnirelay.withStateIn(this.directory.resolve("state"));
+        this.log = Files.createDirectories(logs).resolve("quorum-up.log");
+        this.cleanup = new Cleanup("scratch-quorum", () -> {
+            stop();
+            if (temporary) {
+                deleteAllButLogs(logs);
+            }
+        });
+    }
+
+    /** A quorum whose files stay in this directory. It is not started yet. */
+    public static ScratchQuorum in(Path directory, Omnirelay omnirelay) throws IOException {
+        return new ScratchQuorum(omnirelay, directory, directory, false);
+    }
+
+    /** A quorum in a temporary directory. It leaves only its logs, so that its keys do not end up among artifacts. */
+    public static ScratchQuorum temporary(Path logs, Omnirelay omnirelay) throws IOException {
+        return new ScratchQuorum(omnirelay, Files.createTempDirectory("meshkit-scratch-"), logs, true);
+    }
+
+    /** The directory that {@code --data} names. */
+    public Path data() {
+        return directory.resolve("quorum");
+    }
+
+    /** The context file for clients. */
+    public Path context() {
+        return data().resolve("client.yaml");
+    }
+
+    /**
+     * Creates the quorum unless it exists, starts its nodes and waits until they are ready.
+     *
+     * @param options of {@code quorum up}
+     * @throws IOException with the end of the command's output, if it failed
+     */
+    public void up(String... options) throws IOException, InterruptedException {
+        NodeProcess command = beginUp(options);
+        if (!command.awaitEnd(Omnirelay.LIMIT) || command.exitCode() != 0) {
+            throw new IOException("the quorum did not start; see " + log + ":\n" + command.lastLines(LINES_SHOWN));
+        }
+    }
+
+    private synchronized NodeProcess beginUp(String... options) throws IOException {
+        if (closed) {
+            throw new IOException("the quorum in " + directory + " is closed");
+        }
+        if (watchdog == null) {
+            // The shell's input ends when this process does, also by kill -9, which runs no shutdown hook.
+            ProcessBuilder down = omnirelay.builder(quorum("down"));
+            List<String> shell = List.of("sh", "-c", "read line; exec \"$@\"", "sh");
+            watchdog = down.command(Stream.concat(shell.stream(), down.command().stream())
+                            .toList())
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        }
+        up = omnirelay.start(log, quorum("up", options));
+        return up;
+    }
+
+    /** Stops the nodes, and keeps their data. */
+    public synchronized void down() throws IOException {
+        var unused = omnirelay.run(quorum("down"));
+        up = null;
+    }
+
+    private String[] quorum(String command, String... options) {
+        return Stream.concat(Stream.of("quorum", command, "--data=" + data()), Stream.of(options))
+                .toArray(String[]::new);
+    }
+
+    private synchronized void stop() throws IOException, InterruptedException {
+        closed = true;
+        if (up != null) {
+            // Otherwise it could start a node after "down" has looked for it.
+            var unused = up.stop(Duration.ofSeconds(5));
+            // This fails if "up" has not created the quorum, and then there is nothing to stop.
+            var unusedOutcome = omnirelay.attempt(quorum("down"));
+        }
+        if (watchdog != null) {
+            watchdog.destroyForcibly().waitFor();
+        }
+    }
+
+    private void deleteAllButLogs(Path logs) throws IOException {
+        try (Stream<Path> files = Files.walk(directory)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                if (file.endsWith("console.log")) {
+                    Path kept = logs.resolve(data().relativize(file).getName(0) + ".log");
+                    Files.move(file, kept, StandardCopyOption.REPLACE_EXISTING);
+                } else {
+                    Files.delete(file);
+                }
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        cleanup.close();
+    }
+}

@@ -1,0 +1,173 @@
+package io.meshkit.process;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A named process that can be started again after it has ended. It records each end that nobody asked for.
+ * Thread-safe: actions on it run one at a time, under its own monitor.
+ */
+public abstract class SupervisedProcess {
+    private final String id;
+    private final Path console;
+    private final List<String> ends = new ArrayList<>();
+    private @Nullable NodeProcess process;
+    private boolean endWanted;
+    private boolean retired;
+
+    /** @param console the file to which every run appends its output */
+    protected SupervisedProcess(String id, Path console) {
+        this.id = id;
+        this.console = console;
+    }
+
+    /** A process that is started in the same way every time. */
+    public static SupervisedProcess of(String id, NodeProcess.Spec spec) {
+        return new SupervisedProcess(id, spec.console()) {
+            @Override
+            protected NodeProcess launch() throws IOException {
+                return NodeProcess.start(spec);
+            }
+        };
+    }
+
+    /** Starts the next run. It is called with this object's monitor held. */
+    protected abstract NodeProcess launch() throws IOException;
+
+    public String id() {
+        return id;
+    }
+
+    public Path console() {
+        return console;
+    }
+
+    /** Starts it, unless it runs or is retired. It may not be ready on return. */
+    public synchronized void start() throws IOException {
+        if (!isRunning() && !retired) {
+            noteEnd();
+            process = launch();
+            endWanted = false;
+        }
+    }
+
+    /** From now on its end counts as expected, and it does not start again. */
+    public synchronized void retire() {
+        retired = true;
+        endWanted = true;
+    }
+
+    /** The end of the current run counts as expected, for example because a fault may cause it. */
+    public synchronized void expectEnd() {
+        endWanted = true;
+    }
+
+    public synchronized boolean isRunning() {
+        return process != null && process.isAlive();
+    }
+
+    /** Empty unless it runs. */
+    public synchronized OptionalLong pid() {
+        return process != null && process.isAlive() ? OptionalLong.of(process.pid()) : OptionalLong.empty();
+    }
+
+    /** Its exit code, if it has ended. */
+    public synchronized @Nullable Integer exitCode() {
+        return process == null || process.isAlive() ? null : process.exitCode();
+    }
+
+    /** See {@link NodeProcess#kill}. */
+    public synchronized boolean kill() throws InterruptedException {
+        endWanted |= isRunning();
+        return process != null && process.kill();
+    }
+
+    /** See {@link NodeProcess#beginKill}. */
+    public synchronized void beginKill() {
+        if (process != null) {
+            endWanted = true;
+            process.beginKill();
+        }
+    }
+
+    /** See {@link NodeProcess#stop}. */
+    public synchronized boolean stop(Duration grace) throws InterruptedException {
+        endWanted |= isRunning();
+        return process != null && process.stop(grace);
+    }
+
+    /** See {@link NodeProcess#beginStop}. */
+    public synchronized void beginStop() {
+        if (process != null) {
+            endWanted = true;
+            process.beginStop();
+        }
+    }
+
+    /**
+     * Waits for the end that {@link #beginStop} asked for, and kills it when the time is up.
+     *
+     * @return whether it ended without being killed
+     */
+    public boolean finishStop(Duration grace) throws InterruptedException {
+        NodeProcess run = current();
+        return run != null && (run.awaitEnd(grace) || !run.kill());
+    }
+
+    /** See {@link NodeProcess#awaitEnd}. Other actions may run meanwhile. */
+    public boolean awaitEnd(Duration limit) throws InterruptedException {
+        NodeProcess run = current();
+        return run == null || run.awaitEnd(limit);
+    }
+
+    private synchronized @Nullable NodeProcess current() {
+        return process;
+    }
+
+    /** See {@link NodeProcess#pause}. */
+    public synchronized boolean pause() throws IOException, InterruptedException {
+        return process != null && process.isAlive() && process.pause();
+    }
+
+    /** See {@link NodeProcess#resume}. */
+    public synchronized void resume() throws IOException {
+        if (process != null) {
+            try {
+                process.resume();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted while resuming " + id, e);
+            }
+        }
+    }
+
+    /** See {@link NodeProcess#isStopped}. */
+    public synchronized boolean isStopped() {
+        return process != null && process.isStopped();
+    }
+
+    /** Describes each run that ended unexpectedly. */
+    public synchronized List<String> unwantedEnds() {
+        noteEnd();
+        return List.copyOf(ends);
+    }
+
+    private void noteEnd() {
+        if (process != null && !process.isAlive()) {
+            if (!endWanted) {
+                ends.add(id + " ended by itself with exit code " + process.exitCode() + ": " + lastLines(1));
+            }
+            process = null;
+        }
+    }
+
+    /** The last lines that it wrote. */
+    public String lastLines(int lines) {
+        return NodeProcess.lastLines(console, lines);
+    }
+}

@@ -1,0 +1,42 @@
+package io.meshkit.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@Timeout(60)
+class CommandsTest {
+    @Test
+    void run_passesTheInput_andCollectsBothStreams() throws Exception {
+        assertThat(Commands.run(List.of("sh", "-c", "cat; echo second >&2"), "f\u00fcrst\n"))
+                .isEqualTo("f\u00fcrst\nsecond\n");
+    }
+
+    @Test
+    void run_failure_namesTheCommandAndItsOutput() {
+        assertThatIOException()
+                .isThrownBy(() -> Commands.run("sh", "-c", "echo broken; exit 3"))
+                .withMessage("sh -c echo broken; exit 3 ended with 3: broken");
+    }
+
+    @Test
+    void attempt_absentProgram_isAnOutcome() throws Exception {
+        Commands.Outcome outcome = Commands.attempt(List.of("/no/such/program"), "");
+
+        assertThat(outcome.exitCode()).isEqualTo(-1);
+        assertThat(outcome.output()).contains("/no/such/program");
+    }
+
+    @Test
+    void attempt_hangingProgram_isStopped() throws Exception {
+        Commands.Outcome outcome = Commands.attempt(new ProcessBuilder("sleep", "601"), "", Duration.ofSeconds(0));
+
+        assertThat(outcome).isEqualTo(new Commands.Outcome(-1, "did not end within 0 s\n"));
+        assertThat(ProcessHandle.current().children())
+                .noneMatch(child -> child.info().commandLine().orElse("").endsWith("sleep 601"));
+    }
+}
