@@ -13,6 +13,12 @@ import java.util.function.IntConsumer;
 
 /** A system of one map, which delivers to its watches before it answers. */
 public class MapDriver implements Driver {
+    /**
+     * The lock for test classes that use this driver. It answers on the common pool, which may have only one thread, so
+     * one test's closed loop would starve another's.
+     */
+    public static final String COMMON_POOL = "common pool";
+
     public final Map<Integer, Long> records;
     public final List<IntConsumer> watches = new CopyOnWriteArrayList<>();
     /** What the puts fail with, in this order, before they succeed. */

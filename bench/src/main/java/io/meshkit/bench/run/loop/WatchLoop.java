@@ -2,6 +2,7 @@ package io.meshkit.bench.run.loop;
 
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,11 +28,12 @@ final class WatchLoop implements Window.Loop, AutoCloseable {
     static final String LOST = "LOST";
 
     private static final int SET_UP_WITHIN_S = 60;
-    private static final long DELIVERED_WITHIN_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Duration DELIVERED_WITHIN = Duration.ofSeconds(10);
     private static final long POLL_MS = 5;
 
     private final Driver driver;
     private final Stamps stamps;
+    private final Duration deliveredWithin;
     private final AtomicLongArray startedNanos;
     private final List<AutoCloseable> watches = new ArrayList<>();
     private final Recorder delay = new Recorder(TimeUnit.MINUTES.toNanos(2), 3);
@@ -40,8 +42,14 @@ final class WatchLoop implements Window.Loop, AutoCloseable {
     private final ClosedLoop puts;
 
     WatchLoop(Driver driver, Stamps stamps) {
+        this(driver, stamps, DELIVERED_WITHIN);
+    }
+
+    /** @param deliveredWithin how long after the drain a missing delivery counts as lost */
+    WatchLoop(Driver driver, Stamps stamps, Duration deliveredWithin) {
         this.driver = driver;
         this.stamps = stamps;
+        this.deliveredWithin = deliveredWithin;
         this.startedNanos = new AtomicLongArray(driver.keys());
         this.puts = new ClosedLoop(sequence -> put());
     }
@@ -90,7 +98,7 @@ final class WatchLoop implements Window.Loop, AutoCloseable {
         var counted = delay.getIntervalHistogram();
         Tally tally = puts.endWindow(drainMs);
         Map<String, Long> errors = new TreeMap<>(tally.errors());
-        long untilNanos = System.nanoTime() + DELIVERED_WITHIN_NANOS;
+        long untilNanos = System.nanoTime() + deliveredWithin.toNanos();
         while (missing() > 0 && System.nanoTime() - untilNanos < 0) {
             Thread.sleep(POLL_MS);
         }

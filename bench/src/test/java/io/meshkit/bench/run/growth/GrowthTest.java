@@ -29,9 +29,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 /** Both parts of a run, against systems of one map. */
 @Timeout(60)
+@ResourceLock(MapDriver.COMMON_POOL)
 class GrowthTest {
     private static final Duration SHORT = Duration.ofMillis(200);
 

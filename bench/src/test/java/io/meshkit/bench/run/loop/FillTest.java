@@ -7,7 +7,9 @@ import io.meshkit.bench.run.MapDriver;
 import io.meshkit.bench.systems.Stamps;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
+@ResourceLock(MapDriver.COMMON_POOL)
 class FillTest {
     private final MapDriver driver = new MapDriver(1_000);
 

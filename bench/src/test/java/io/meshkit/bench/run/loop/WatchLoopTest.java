@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.bench.run.MapDriver;
 import io.meshkit.bench.systems.Stamps;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
+@ResourceLock(MapDriver.COMMON_POOL)
 class WatchLoopTest {
     private static final long DRAIN_MS = 60_000;
 
@@ -27,7 +30,8 @@ class WatchLoopTest {
     @Test
     void endWindow_deliveryMissing_isLost() throws InterruptedException {
         driver.silentKey = 0;
-        try (WatchLoop loop = new WatchLoop(driver, new Stamps())) {
+        // This driver delivers before it acknowledges, so there is nothing to wait for.
+        try (WatchLoop loop = new WatchLoop(driver, new Stamps(), Duration.ZERO)) {
             loop.start(2, 1);
             loop.beginWindow();
             awaitPuts();

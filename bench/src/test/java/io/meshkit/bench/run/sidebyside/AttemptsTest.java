@@ -6,7 +6,9 @@ import io.meshkit.bench.run.MapDriver;
 import io.meshkit.bench.systems.Stamps;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
+@ResourceLock(MapDriver.COMMON_POOL)
 class AttemptsTest {
     private final MapDriver driver = new MapDriver();
 
