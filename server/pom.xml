@@ -13,11 +13,6 @@
   <artifactId>meshkit-server</artifactId>
   <name>MeshKit Registry server</name>
 
-  <properties>
-    <it.forks>${it.forks.many}</it.forks>
-    <it.order>reversealphabetical</it.order>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>
@@ -188,6 +183,27 @@
               <goal>compile</goal>
               <goal>compile-custom</goal>
             </goals>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <groupId>de.thetaphi</groupId>
+        <artifactId>forbiddenapis</artifactId>
+        <executions>
+          <execution>
+            <id>one-clock</id>
+            <phase>process-classes</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <signaturesFiles>
+                <signaturesFile>${project.basedir}/src/forbidden-apis/wall-clock.txt</signaturesFile>
+              </signaturesFiles>
+              <excludes>
+                <exclude>io/meshkit/server/clock/SystemClock.class</exclude>
+              </excludes>
+            </configuration>
           </execution>
         </executions>
       </plugin>

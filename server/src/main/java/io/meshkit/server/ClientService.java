@@ -15,6 +15,7 @@ import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.AdmissionLimits;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.compat.ControlServices;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
@@ -65,7 +66,6 @@ import io.meshkit.v1.SeedAccessRequest;
 import io.omnirelay.transport.Route;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -82,6 +82,7 @@ final class ClientService {
     private final NodeContext node;
     private final ServerConfig config;
     private final LiveConfig live;
+    private final NodeClock clock;
     private final ClientState clients;
     private final NodeAnswers answers;
     private final Replica replica;
@@ -96,6 +97,7 @@ final class ClientService {
             Supplier<Map<String, Number>> replicaMetrics) {
         this.node = node;
         this.live = node.live();
+        this.clock = node.clock();
         this.reloader = reloader;
         this.config = node.config();
         this.clients = clients;
@@ -163,8 +165,7 @@ final class ClientService {
         ProbeStreams probeStreams = new ProbeStreams(node.probes(), clients.access());
         Services services =
                 new Services(mutations(new ExperimentGate(steady)), reads, nodeVerbs, watches::bind, requestTimeoutMs);
-        ControlServices compatible =
-                new ControlServices(reads, nodeVerbs, watches, config.node(), InstantSource.system());
+        ControlServices compatible = new ControlServices(reads, nodeVerbs, watches, config.node(), clock);
         Metrics.register(
                 node.metrics(),
                 replica,
@@ -232,7 +233,8 @@ final class ClientService {
                                 replication()
                                         .with(PolicyVerbs.with(experiments.with(
                                                 answers.bootstrapping().minters()))))),
-                clients.denials());
+                clients.denials(),
+                clock);
     }
 
     private ReplicationVerbs replication() {
@@ -259,7 +261,7 @@ final class ClientService {
     }
 
     private TokenUses tokenUses() {
-        TokenUses uses = new TokenUses(System::nanoTime, System::currentTimeMillis);
+        TokenUses uses = new TokenUses(clock::nanos, clock::millis);
         node.closing()
                 .add(
                         "uses of tokens",
@@ -276,9 +278,9 @@ final class ClientService {
                 node.clusterId(),
                 live.value("journal", now -> Retention.of(now.journal())),
                 node.principals().hasAdmin() ? node.principals().seed() : SeedAccessRequest.getDefaultInstance(),
-                new RestoreFile(config.accessFile(), config.dataDirectory(), System::currentTimeMillis),
+                new RestoreFile(config.accessFile(), config.dataDirectory(), clock::millis),
                 node.liveNumber("journal check", now -> now.journal().checkIntervalMs()),
-                System::currentTimeMillis,
+                clock,
                 node.version());
     }
 
@@ -292,7 +294,9 @@ final class ClientService {
                         node.metrics(),
                         clients.policyMetrics(),
                         clients.livePolicy(),
-                        clients.downgrades()),
+                        clients.downgrades(),
+                        clock),
+                clock,
                 handlers(
                         new LeaseVerbs(
                                         replica.self(),
@@ -345,7 +349,7 @@ final class ClientService {
                         routes.all(),
                         ConsoleFiles.routes(),
                         List.of(
-                                new TlsControl(authenticator, node.certificates(), InstantSource.system()).route(),
+                                new TlsControl(authenticator, node.certificates(), clock).route(),
                                 answers.bootstrapping().anchor(),
                                 Overview.route(Contract.SERVICES)))
                 .flatMap(List::stream)

@@ -4,6 +4,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.DenialBook;
 import io.meshkit.server.access.Denials;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Discovery;
@@ -25,7 +26,6 @@ import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchMetrics;
 import io.omnirelay.transport.policy.DowngradeLog;
 import io.omnirelay.transport.policy.PolicyGate;
-import java.time.Instant;
 import java.util.List;
 
 /**
@@ -51,13 +51,11 @@ record ClientState(
     /** @throws ConfigException if the host's transport policy is not valid */
     static ClientState of(NodeContext node, Replica replica, AppliedEntries entries) throws ConfigException {
         ServerConfig config = node.config();
-        DowngradeLog downgrades = new DowngradeLog(System::currentTimeMillis);
-        PolicyMetrics policyMetrics = new PolicyMetrics(node.metrics(), System::currentTimeMillis);
+        NodeClock clock = node.clock();
+        DowngradeLog downgrades = new DowngradeLog(clock::millis);
+        PolicyMetrics policyMetrics = new PolicyMetrics(node.metrics(), clock::millis);
         PolicyGate gate = new PolicyGate(
-                HostPolicy.require(config, Instant.now()).policy(),
-                policyMetrics,
-                downgrades,
-                System::currentTimeMillis);
+                HostPolicy.require(config, clock.instant()).policy(), policyMetrics, downgrades, clock::millis);
         LivePolicy livePolicy = new LivePolicy(
                 config.transportPolicy(),
                 config.http3().enabled(),
@@ -65,14 +63,14 @@ record ClientState(
                 policyMetrics,
                 replica,
                 node.executor(),
-                System::currentTimeMillis);
-        AccessState access = new AccessState(node.principals(), replica);
+                clock::millis);
+        AccessState access = new AccessState(node.principals(), replica, clock);
         LiveConfig live = node.live();
         live.part("transport policy", ServerConfig::transportPolicy, livePolicy::use, livePolicy::host);
         DenialBook refused = new DenialBook(
                 config.node(),
                 live.value("rows of denied attempts", now -> now.denials().rowsHeldMax())::get,
-                System::currentTimeMillis);
+                clock::millis);
         WatchHub hub = new WatchHub(
                 live.value("watches", now -> WatchLimits.of(now.watch())),
                 new WatchMetrics(node.metrics()),
@@ -82,13 +80,14 @@ record ClientState(
         Lessor lessor = new Lessor(
                 live.value("leases", now -> leases(now.leases())),
                 new ReplicaLeaseLog(replica),
+                clock,
                 System::nanoTime,
                 leaseMetrics);
         leaseMetrics.register(lessor::counts);
-        Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica);
-        Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config));
+        Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica, clock);
+        Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config), clock);
         Discovery discovery = new Discovery(replica);
-        ExperimentWatch experiments = new ExperimentWatch(replica, node.disturbance());
+        ExperimentWatch experiments = new ExperimentWatch(replica, node.disturbance(), clock);
         List.of(livePolicy, access, hub, lessor, rebalancer, regions, discovery, experiments)
                 .forEach(part -> entries.tell(part, replica));
         return new ClientState(

@@ -30,10 +30,10 @@ record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwt
         Optional<JwtKeys> jwtKeys = jwtKeys(node);
         List<AuthenticationProvider> providers = new ArrayList<>();
         jwtKeys.ifPresent(keys -> providers.add(new JwtProvider(
-                node.live().value("rules for JWTs", now -> jwt(now).rules()), keys, System::currentTimeMillis)));
+                node.live().value("rules for JWTs", now -> jwt(now).rules()), keys, node.clock()::millis)));
         providers.add(new JoinTokenProvider(access));
         providers.add(new TokenProvider(access, uses));
-        providers.add(new MtlsProvider(issued(node.config().bootstrap(), access)));
+        providers.add(new MtlsProvider(issued(node.config().bootstrap(), access), node.clock()));
         return new Credentials(List.copyOf(providers), jwtKeys);
     }
 

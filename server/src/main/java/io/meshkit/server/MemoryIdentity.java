@@ -1,5 +1,6 @@
 package io.meshkit.server;
 
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.storage.DurableFiles;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
@@ -34,7 +35,9 @@ record MemoryIdentity(Path directory, String clusterId) {
      * @param cache created if missing
      */
     static MemoryIdentity in(Path cache) throws IOException {
-        Path directory = cache.resolve("identity-" + YearMonth.now(ZoneOffset.UTC));
+        // Clients check these certificates against the real time, whatever the clock of a registry says.
+        YearMonth month = YearMonth.from(NodeClock.system().instant().atZone(ZoneOffset.UTC));
+        Path directory = cache.resolve("identity-" + month);
         if (!Files.isDirectory(directory)) {
             SecretFiles.createDirectories(cache);
             Path fresh = Files.createTempDirectory(cache, "new-identity-");

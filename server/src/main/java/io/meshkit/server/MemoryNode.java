@@ -5,6 +5,7 @@ import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.MemoryReplica;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.StartupException;
+import io.meshkit.server.clock.AdjustableClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.members.MemberDirectory;
@@ -19,7 +20,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongSupplier;
 
 /**
  * A registry in memory: {@link ClientService}, as in every node, over a quorum of one member. Thread: one, except for
@@ -29,12 +29,15 @@ final class MemoryNode implements AutoCloseable {
     private static final long READY_LIMIT_NANOS = Duration.ofSeconds(100).toNanos();
 
     private final Closing closing;
+    private final AdjustableClock clock;
     private final MemoryReplica replica;
     private final ClientState clients;
     private final NodeAnswers answers;
 
-    private MemoryNode(Closing closing, MemoryReplica replica, ClientState clients, NodeAnswers answers) {
+    private MemoryNode(
+            Closing closing, AdjustableClock clock, MemoryReplica replica, ClientState clients, NodeAnswers answers) {
         this.closing = closing;
+        this.clock = clock;
         this.replica = replica;
         this.clients = clients;
         this.answers = answers;
@@ -43,15 +46,15 @@ final class MemoryNode implements AutoCloseable {
     /**
      * Starts it, and waits until it is ready.
      *
-     * @param store   keeps the state that an earlier node left in it; is not closed
-     * @param clockMs the registry's time, Unix ms
+     * @param store keeps the state that an earlier node left in it; is not closed
+     * @param clock the registry's time, which {@link #advance} moves
      * @throws StartupException if a port is taken, or the node does not become ready
      */
-    static MemoryNode start(ServerConfig config, String version, OrderedStore store, LongSupplier clockMs)
+    static MemoryNode start(ServerConfig config, String version, OrderedStore store, AdjustableClock clock)
             throws ConfigException, StartupException {
         Closing closing = new Closing();
         try {
-            MemoryNode node = start(config, version, store, clockMs, closing);
+            MemoryNode node = start(config, version, store, clock, closing);
             node.awaitReady();
             return node;
         } catch (IOException | IllegalArgumentException e) {
@@ -64,9 +67,9 @@ final class MemoryNode implements AutoCloseable {
     }
 
     private static MemoryNode start(
-            ServerConfig config, String version, OrderedStore store, LongSupplier clockMs, Closing closing)
+            ServerConfig config, String version, OrderedStore store, AdjustableClock clock, Closing closing)
             throws ConfigException, IOException {
-        NodeContext node = NodeContext.open(new LiveConfig(config), version, closing);
+        NodeContext node = NodeContext.open(new LiveConfig(config), version, clock, closing);
         SecretFiles.createDirectories(config.dataDirectory());
         AppliedEntries entries = new AppliedEntries(
                 new EntryMetrics(node.metrics()), node.tracing().applied());
@@ -79,15 +82,15 @@ final class MemoryNode implements AutoCloseable {
                         () -> node.tracing().around(RegistryState.replicated()),
                         entries,
                         FatalHandler.HALT,
-                        clockMs));
+                        clock::millis));
         MemberDirectory directory = new MemberDirectory(config);
         directory.attach(replica);
         ClientState clients = ClientState.of(node, replica, entries);
         NodeAnswers answers =
                 NodeAnswers.over(replica, node, clients, directory, Nobody.OTHERS, node.diskGate(), Optional::empty);
         ClientService.start(
-                node, clients, answers, Nobody.OTHERS, Reloader.none(node.live()), FatalHandler.HALT, Map::of);
-        return new MemoryNode(closing, replica, clients, answers);
+                node, clients, answers, Nobody.OTHERS, Reloader.none(node.live(), clock), FatalHandler.HALT, Map::of);
+        return new MemoryNode(closing, clock, replica, clients, answers);
     }
 
     private void awaitReady() throws StartupException {
@@ -110,9 +113,12 @@ final class MemoryNode implements AutoCloseable {
         replica.replace(now -> StateReset.to(earlier, now));
     }
 
-    /** Lets time pass for leases, and decides which have expired. */
-    void pass(Duration time) {
-        clients.lessor().pass(time);
+    /** Lets time pass at once. Returns when the leases that have expired meanwhile are settled in the state. */
+    void advance(Duration time) {
+        // A lessor that has not loaded its leases yet would give them their whole TTL afterwards.
+        clients.lessor().tick();
+        clock.advance(time);
+        clients.lessor().tickAndAwait();
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.meshkit.server;
 
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.StartupException;
+import io.meshkit.server.clock.AdjustableClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.observe.Logging;
@@ -57,9 +58,9 @@ public final class MemoryServer {
 
     private final ServerConfig config;
     private final MemoryStore store = MemoryStore.create(RegistryStateMachine.TABLES);
+    private final AdjustableClock clock = new AdjustableClock();
     private final StoreSnapshot empty;
     private @Nullable MemoryNode node;
-    private volatile long aheadMs;
 
     private MemoryServer(ServerConfig config) throws ConfigException, StartupException {
         this.config = config;
@@ -167,16 +168,14 @@ public final class MemoryServer {
     }
 
     private MemoryNode serve() throws ConfigException, StartupException {
-        return MemoryNode.start(config, RegistryServer.version(), store, () -> System.currentTimeMillis() + aheadMs);
+        return MemoryNode.start(config, RegistryServer.version(), store, clock);
     }
 
     private void advance(long ms) {
         MemoryNode running = running();
         long step = Math.max(STEP_MS, ms / STEPS_MAX);
         for (long left = ms; left > 0; left -= step) {
-            long next = Math.min(step, left);
-            aheadMs += next;
-            running.pass(Duration.ofMillis(next));
+            running.advance(Duration.ofMillis(Math.min(step, left)));
         }
     }
 }

@@ -59,13 +59,13 @@ record NodeAnswers(
         Readiness readiness = new Readiness(
                 barrier,
                 () -> clients.access().revision() > 0 || !node.principals().hasAdmin());
-        AdminHorizon administrators = new AdminHorizon(System::currentTimeMillis);
+        AdminHorizon administrators = new AdminHorizon(node.clock()::millis);
         node.metrics().gauge("meshkit_access_admin_seconds", () -> () -> {
             try (StoreSnapshot view = replica.snapshot()) {
                 return administrators.seconds(view);
             }
         });
-        AccessEnds.register(node.metrics(), replica, System::currentTimeMillis);
+        AccessEnds.register(node.metrics(), replica, node.clock()::millis);
         SecureRandom random = new SecureRandom();
         LeaderLog log = new LeaderLog(replica, disk, clients.regions()::requireCurrent);
         return new NodeAnswers(
@@ -86,7 +86,8 @@ record NodeAnswers(
                         trouble,
                         administrators,
                         () -> TlsControl.inUse(node.certificates().status()),
-                        () -> node.disturbance().status(node.probes().latest())),
+                        () -> node.disturbance().status(node.probes().latest()),
+                        node.clock()),
                 new Leadership(
                         replica,
                         () -> replica.membership().voters().stream()
@@ -96,8 +97,7 @@ record NodeAnswers(
                 new MemberAnswers(
                         replica,
                         directory,
-                        new MemberChanges(
-                                replica, directory, others.members(), node.executor(), System::currentTimeMillis),
+                        new MemberChanges(replica, directory, others.members(), node.executor(), node.clock()::millis),
                         node.version()),
                 new Upgrades(replica, others.members()::members, node.version()),
                 new LeaseAnswers(replica.self(), clients.lessor(), clients.regions()::requireOwn),

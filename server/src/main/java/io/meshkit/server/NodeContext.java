@@ -3,6 +3,7 @@ package io.meshkit.server;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.server.access.Principals;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
@@ -12,7 +13,6 @@ import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.tracing.Tracing;
 import io.omnirelay.transport.tls.TlsWatcher;
 import io.omnirelay.transport.tls.WatchedTls;
-import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Function;
@@ -26,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param config       at the start of the node
  * @param live         the same with what has changed since; parts register there for what can change
  * @param version      of the software
+ * @param clock        the only source of wall time, and of the monotonic time for expiry, renewal and retention
  * @param principals   of the access file
  * @param certificates are read again when their files change
  * @param executor     virtual threads, one per task
@@ -35,6 +36,7 @@ record NodeContext(
         ServerConfig config,
         LiveConfig live,
         String version,
+        NodeClock clock,
         Principals principals,
         TlsWatcher certificates,
         MetricRegistry metrics,
@@ -46,7 +48,7 @@ record NodeContext(
     private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
 
     /** @throws ConfigException if the access file is wrong */
-    static NodeContext open(LiveConfig live, String version, Closing closing) throws ConfigException {
+    static NodeContext open(LiveConfig live, String version, NodeClock clock, Closing closing) throws ConfigException {
         ServerConfig config = live.get();
         closing.add("changing settings", live::forgetParts);
         // For the next start, which may be within this process.
@@ -62,11 +64,12 @@ record NodeContext(
                 config,
                 live,
                 version,
+                clock,
                 accessFile(config),
-                closing.add("certificates", new TlsWatcher(InstantSource.system())),
+                closing.add("certificates", new TlsWatcher(clock)),
                 new MetricRegistry(),
                 closing.add("tracing", Tracing.open(config, version)),
-                closing.add("scheduler of probes", ProbeScheduler.start(config.node())),
+                closing.add("scheduler of probes", ProbeScheduler.start(config.node(), clock)),
                 new Disturbance(live.value("experiments", ServerConfig::chaosEnabled)::get, System::nanoTime),
                 executor,
                 closing);
@@ -85,7 +88,7 @@ record NodeContext(
 
     /** Shows the state of watched certificates in the metrics. */
     void measure(WatchedTls watched) {
-        TlsControl.register(metrics, watched, InstantSource.system());
+        TlsControl.register(metrics, watched, clock);
     }
 
     String clusterId() {

@@ -1,7 +1,9 @@
 package io.meshkit.server;
 
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
@@ -37,32 +39,48 @@ final class NodeLives implements AutoCloseable, Pulse.Patient {
     private final LiveConfig live;
     private final Reloader reloader;
     private final String version;
+    private final NodeClock clock;
     private final ServerHook hook;
+    private final FatalHandler halt;
     private final Pulse pulse;
     private final Deque<Long> restarts = new ArrayDeque<>();
     private CompletableFuture<RegistryNode> node = new CompletableFuture<>();
     private boolean isRestarting;
     private boolean closed;
 
-    private NodeLives(LiveConfig live, Reloader reloader, String version, ServerHook hook) {
+    private NodeLives(
+            LiveConfig live, Reloader reloader, String version, NodeClock clock, ServerHook hook, FatalHandler halt) {
         this.live = live;
         this.reloader = reloader;
         this.version = version;
+        this.clock = clock;
         this.hook = hook;
+        this.halt = halt;
         this.pulse = new Pulse(this, hook);
     }
 
-    /** Like {@link RegistryNode#start}. */
-    static NodeLives start(LiveConfig live, Reloader reloader, String version, StartSequence start, ServerHook hook)
+    /**
+     * Like {@link RegistryNode#start}.
+     *
+     * @param halt ends the node when a restart cannot help
+     */
+    static NodeLives start(
+            LiveConfig live,
+            Reloader reloader,
+            String version,
+            NodeClock clock,
+            StartSequence start,
+            ServerHook hook,
+            FatalHandler halt)
             throws ConfigException, StartupException {
-        NodeLives lives = new NodeLives(live, reloader, version, hook);
+        NodeLives lives = new NodeLives(live, reloader, version, clock, hook, halt);
         lives.begin(start);
         return lives;
     }
 
     /** Not under the lock: a returning member waits for the others. */
     private void begin(StartSequence start) throws ConfigException, StartupException {
-        RegistryNode started = RegistryNode.start(live, reloader, version, start, new Fatal());
+        RegistryNode started = RegistryNode.start(live, reloader, version, clock, start, new Fatal());
         synchronized (this) {
             if (!closed) {
                 node.complete(started);
@@ -76,7 +94,12 @@ final class NodeLives implements AutoCloseable, Pulse.Patient {
     private final class Fatal implements FatalHandler {
         @Override
         public void fatal(String message, Throwable cause) {
-            HALT.fatal(message, cause);
+            halt.fatal(message, cause);
+        }
+
+        @Override
+        public void removed(NodeId self) {
+            halt.removed(self);
         }
 
         /** Leaves the restarts of this hour to real trouble. */
@@ -139,7 +162,7 @@ final class NodeLives implements AutoCloseable, Pulse.Patient {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ConfigException | StartupException | ExecutionException | TimeoutException | RuntimeException e) {
-            FatalHandler.HALT.fatal("the node cannot start again in this process", e);
+            halt.fatal("the node cannot start again in this process", e);
         } finally {
             synchronized (this) {
                 isRestarting = false;

@@ -7,6 +7,7 @@ import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.StartupException;
 import io.meshkit.server.bootstrap.MemberRenewal;
 import io.meshkit.server.bootstrap.RenewalAnswers;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
@@ -55,11 +56,16 @@ final class RegistryNode implements AutoCloseable {
      * @throws StartupException if the data directory, a port or a certificate cannot be used
      */
     static RegistryNode start(
-            LiveConfig live, Reloader reloader, String version, StartSequence start, FatalHandler fatal)
+            LiveConfig live,
+            Reloader reloader,
+            String version,
+            NodeClock clock,
+            StartSequence start,
+            FatalHandler fatal)
             throws ConfigException, StartupException {
         Closing closing = new Closing();
         try {
-            return assemble(live, reloader, version, start, fatal, closing);
+            return assemble(live, reloader, version, clock, start, fatal, closing);
         } catch (ConfigException | StartupException | RuntimeException e) {
             closing.close();
             throw e;
@@ -70,12 +76,13 @@ final class RegistryNode implements AutoCloseable {
             LiveConfig live,
             Reloader reloader,
             String version,
+            NodeClock clock,
             StartSequence start,
             FatalHandler fatal,
             Closing closing)
             throws ConfigException, StartupException {
         ServerConfig config = live.get();
-        NodeContext node = start.step("access file and metrics", () -> NodeContext.open(live, version, closing));
+        NodeContext node = start.step("access file and metrics", () -> NodeContext.open(live, version, clock, closing));
         // Only its owner may read it: it holds the quorum's key and the hashes of all tokens.
         start.run("environment", () -> {
             SecretFiles.createDirectories(config.dataDirectory());
@@ -140,7 +147,7 @@ final class RegistryNode implements AutoCloseable {
                                         members.calls(),
                                         entries,
                                         fatal,
-                                        System::currentTimeMillis)));
+                                        node.clock()::millis)));
     }
 
     private static MemberWatch watchMembers(
@@ -190,6 +197,7 @@ final class RegistryNode implements AutoCloseable {
                                         new MemberNodeService(
                                                 answers.replica(), answers.members(), answers.upgrades(), renewals)),
                                 node.tracing(),
+                                node.clock(),
                                 node.executor()));
         node.closing()
                 .add(
@@ -199,7 +207,8 @@ final class RegistryNode implements AutoCloseable {
                                 answers.replica(),
                                 members.directory()::members,
                                 renewals,
-                                members.calls()));
+                                members.calls(),
+                                node.clock()));
     }
 
     private static Map<String, Number> bridged(RatisReplica replica) {

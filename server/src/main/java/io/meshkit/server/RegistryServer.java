@@ -1,6 +1,8 @@
 package io.meshkit.server;
 
+import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.StartupException;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ConfigLoader;
 import io.meshkit.server.config.ConfigSources;
@@ -17,8 +19,6 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -61,12 +61,13 @@ public final class RegistryServer {
             return 0;
         }
         try {
+            NodeClock clock = NodeClock.system();
             Options options = Options.parse(arguments);
             if (options.validatePolicy()) {
-                return PolicyValidation.run(options.sources(environment), options.json(), Instant.now(), out);
+                return PolicyValidation.run(options.sources(environment), options.json(), clock.instant(), out);
             }
             if (options.check()) {
-                ConfigCheck.run(options.sources(environment), Instant.now(), out);
+                ConfigCheck.run(options.sources(environment), clock.instant(), out);
                 return 0;
             }
             if (options.printConfig()) {
@@ -75,7 +76,7 @@ public final class RegistryServer {
                 out.print(effective.print());
                 return 0;
             }
-            return serve(options.sources(environment), err);
+            return serve(options.sources(environment), clock, err);
         } catch (ConfigException e) {
             err.println("The configuration cannot be used:");
             e.problems().forEach(problem -> err.println("  " + problem));
@@ -83,12 +84,12 @@ public final class RegistryServer {
         }
     }
 
-    private static int serve(ConfigSources sources, PrintStream err) throws ConfigException {
+    private static int serve(ConfigSources sources, NodeClock clock, PrintStream err) throws ConfigException {
         ServerHook hook = new Hooks(hooks());
         StartSequence start = new StartSequence(System::nanoTime, hook);
         Loaded loaded;
         try {
-            loaded = start.step("configuration", () -> Loaded.from(sources, Instant.now()));
+            loaded = start.step("configuration", () -> Loaded.from(sources, clock.instant()));
             start.run("logging", () -> startLogging(loaded.config().log()));
         } catch (StartupException e) {
             // There is no log yet.
@@ -97,8 +98,8 @@ public final class RegistryServer {
         }
         try {
             LiveConfig live = new LiveConfig(loaded.config());
-            Reloader reloader = new Reloader(sources, loaded.values(), live, InstantSource.system());
-            NodeLives node = NodeLives.start(live, reloader, version(), start, hook);
+            Reloader reloader = new Reloader(sources, loaded.values(), live, clock);
+            NodeLives node = NodeLives.start(live, reloader, version(), clock, start, hook, FatalHandler.HALT);
             reloader.start();
             closeOnSignal(node, reloader, hook, () -> live.get().limits().shutdownTimeoutMs());
             return 0;

@@ -23,7 +23,8 @@ record SelfChecks(NodeContext node, ClientState clients, NodeAnswers answers, St
                 answers.barrier(),
                 answers.proposals(),
                 answers.log().disk(),
-                () -> TlsControl.inUse(node.certificates().status()));
+                () -> TlsControl.inUse(node.certificates().status()),
+                node.clock());
         node.closing()
                 .add("probes", node.probes())
                 .configure(probes.plan(node.config().probes()));

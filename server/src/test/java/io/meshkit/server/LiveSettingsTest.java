@@ -3,6 +3,7 @@ package io.meshkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.config.Setting;
 import io.meshkit.server.config.Settings;
@@ -93,8 +94,9 @@ class LiveSettingsTest {
         live = new LiveConfig(load().config());
         node = RegistryNode.start(
                 live,
-                Reloader.none(live),
+                Reloader.none(live, NodeClock.system()),
                 "test",
+                NodeClock.system(),
                 new StartSequence(System::nanoTime, new ServerHook() {}),
                 FatalHandler.HALT);
     }

@@ -7,6 +7,8 @@ import io.meshkit.client.TransportMode;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.replication.RegionSteps;
+import io.meshkit.server.clock.AdjustableClock;
+import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.storage.OrderedStore;
@@ -23,6 +25,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** A region of one node in this process, with real ports and TLS. Its store outlives a stop. */
 final class MemoryRegion implements AutoCloseable {
@@ -32,6 +35,9 @@ final class MemoryRegion implements AutoCloseable {
     final MeshKitClient client;
     MemoryNode node;
     private final QuorumFiles.Member member;
+    private final AtomicLong skippedNanos = new AtomicLong();
+    private final AdjustableClock clock = new AdjustableClock(
+            new SuppliedClock(System::currentTimeMillis, () -> System.nanoTime() + skippedNanos.get()));
 
     MemoryRegion(Path directory, String name) throws IOException {
         this.name = name;
@@ -59,11 +65,14 @@ final class MemoryRegion implements AutoCloseable {
 
     /** @param settings as key=value */
     void start(String... settings) throws Exception {
-        node = MemoryNode.start(
-                ServerConfig.load(member.config(), Map.of(), List.of(settings)),
-                "test",
-                store,
-                System::currentTimeMillis);
+        node = MemoryNode.start(ServerConfig.load(member.config(), Map.of(), List.of(settings)), "test", store, clock);
+    }
+
+    /** Lets time pass for leases. The wall time stays in step with other regions and with the certificates. */
+    void advanceMonotonicTime(Duration time) {
+        node.advance(Duration.ZERO);
+        skippedNanos.addAndGet(time.toNanos());
+        node.advance(Duration.ZERO);
     }
 
     Region.Builder region() {

@@ -76,7 +76,7 @@ class RegionLinkIT {
         long lease = register(eu, "a").getLease().getId();
         caughtUp();
 
-        us.node.pass(Duration.ofDays(1));
+        us.advanceMonotonicTime(Duration.ofDays(1));
         assertThat(us.client.leases().summary().getAlive()).isZero();
         assertThat(primaryNamedBy(() -> us.client.leases().keepAlive(List.of(lease))))
                 .isEqualTo("eu");
@@ -90,7 +90,7 @@ class RegionLinkIT {
                 .isEqualTo(LeaseState.LEASE_STATE_ALIVE);
         assertThat(primaryNamedBy(() -> eu.client.leases().keepAlive(List.of(lease))))
                 .isEqualTo("us");
-        us.node.pass(Duration.ofHours(2));
+        us.advanceMonotonicTime(Duration.ofHours(2));
         until(() -> eu.client.peers().get("a").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
     }
 

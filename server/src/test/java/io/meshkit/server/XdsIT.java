@@ -231,7 +231,7 @@ class XdsIT {
                         NONE);
         assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{0=[3, 4]}");
 
-        region.node.pass(Duration.ofMinutes(11));
+        region.node.advance(Duration.ofMinutes(11));
         assertThat(ads.accept("endpoints").ports("pay")).isEqualTo("{0=[3]}");
 
         client.peers().cordon("p3", NONE);

@@ -2,6 +2,7 @@ package io.meshkit.probes;
 
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.v1.CertificateInUse;
+import java.time.InstantSource;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -13,12 +14,16 @@ public final class CertificateDays {
     private CertificateDays() {}
 
     public static Probe of(ProbeParams params, Supplier<List<CertificateInUse>> certificates) {
+        return of(params, certificates, InstantSource.system());
+    }
+
+    public static Probe of(ProbeParams params, Supplier<List<CertificateInUse>> certificates, InstantSource clock) {
         int daysMin = params.number("days", 14);
         return () -> {
             CertificateInUse first = Collections.min(
                     certificates.get(), Comparator.comparing(CertificateInUse::getEndsAt, Timestamps.comparator()));
-            long days = Math.floorDiv(
-                    Timestamps.toMillis(first.getEndsAt()) - System.currentTimeMillis(), TimeUnit.DAYS.toMillis(1));
+            long days =
+                    Math.floorDiv(Timestamps.toMillis(first.getEndsAt()) - clock.millis(), TimeUnit.DAYS.toMillis(1));
             return Probe.Outcome.of(days >= daysMin, first.getSubject() + " ends in " + days + " days");
         };
     }

@@ -42,8 +42,13 @@ public final class ProbeScheduler implements AutoCloseable {
 
     /** @param source the name of the node or agent */
     public static ProbeScheduler start(String source) {
+        return start(source, InstantSource.system());
+    }
+
+    /** @param clock gives the results their time */
+    public static ProbeScheduler start(String source, InstantSource clock) {
         ProbeScheduler scheduler = new ProbeScheduler(
-                source, new Runner(System::nanoTime, InstantSource.system(), new Random(), Thread::startVirtualThread));
+                source, new Runner(System::nanoTime, clock, new Random(), Thread::startVirtualThread));
         Thread.ofVirtual().name("probes").start(scheduler::loop);
         return scheduler;
     }

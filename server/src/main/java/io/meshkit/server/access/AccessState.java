@@ -13,6 +13,7 @@ import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.records.TokenKind;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AccessToken;
@@ -41,6 +42,7 @@ public final class AccessState implements ApplyListener {
 
     private final Principals file;
     private final Replica replica;
+    private final NodeClock clock;
     /** The revision of the newest access change that this node has applied. */
     private final AtomicLong revision = new AtomicLong();
 
@@ -62,10 +64,16 @@ public final class AccessState implements ApplyListener {
     }
 
     /** @param file counts until there are access records */
-    public AccessState(Principals file, Replica replica) {
+    public AccessState(Principals file, Replica replica, NodeClock clock) {
         this.file = file;
         this.replica = replica;
+        this.clock = clock;
         look();
+    }
+
+    /** Returns the clock by which credentials and bindings expire on this node. */
+    public NodeClock clock() {
+        return clock;
     }
 
     @Override

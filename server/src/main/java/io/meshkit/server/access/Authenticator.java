@@ -44,13 +44,18 @@ public final class Authenticator {
      */
     public Principal authorize(Presented presented, VerbRule rule) {
         Verdict verdict = judge(presented, rule);
-        if (verdict.refusal() != null && !presented.isEmpty() && secondLook.look()) {
+        if (verdict.refusal() != null && !isAnonymous(presented) && secondLook.look()) {
             verdict = judge(presented, rule);
         }
         if (verdict.refusal() != null) {
             throw denials.deny(verdict.refusal(), verdict.who(), verdict.proof(), rule.verb());
         }
         return new Principal(Objects.requireNonNull(verdict.grants()));
+    }
+
+    /** Returns whether the caller shows no credential that could be valid now. */
+    public boolean isAnonymous(Presented presented) {
+        return presented.isEmpty(access.clock().instant());
     }
 
     /**
@@ -66,15 +71,16 @@ public final class Authenticator {
         if (named == null) {
             return;
         }
+        long nowMs = access.clock().millis();
         Scope widest = Scope.SCOPE_UNSPECIFIED;
         for (String name : named.trim().split("[ ,;]+")) {
             Scope scope = Scopes.ofName(name.toLowerCase(Locale.ROOT)).orElse(Scope.SCOPE_UNSPECIFIED);
-            if (!principal.holds(scope)) {
+            if (!principal.holds(scope, nowMs)) {
                 throw forbidden(
                         principal,
                         rule,
                         "x-mesh-scope names a scope that " + principal.name() + " does not hold",
-                        "name scopes of " + principal.scopeNames() + ", or leave the header out");
+                        "name scopes of " + principal.scopeNames(nowMs) + ", or leave the header out");
             }
             widest = Scopes.wider(widest, scope);
         }
@@ -140,7 +146,7 @@ public final class Authenticator {
             return refused(caller.principal() + " is nobody's name", "authenticate as somebody", caller.principal());
         }
         Grants grants = access.grants(caller);
-        long nowMs = System.currentTimeMillis();
+        long nowMs = access.clock().millis();
         ErrorDetail refusal = rule.kind() == VerbKind.VERB_KIND_NODE && !rule.isOfRecords()
                 ? grants.refusalAnywhere(rule, nowMs)
                 : grants.refusal(rule, nowMs);

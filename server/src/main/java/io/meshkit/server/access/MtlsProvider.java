@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.Caller;
 import io.meshkit.v1.Credential;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -17,14 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MtlsProvider implements AuthenticationProvider {
     private final @Nullable IssuedCertificates issued;
+    private final InstantSource clock;
 
     /** What each connection's certificate says, for as long as the connection has it. Whether it counts is asked anew. */
     private final Map<X509Certificate, Caller> callers =
             new MapMaker().weakKeys().makeMap();
 
     /** @param issued null: whatever a CA of {@code tls.client.ca} has signed counts */
-    public MtlsProvider(@Nullable IssuedCertificates issued) {
+    public MtlsProvider(@Nullable IssuedCertificates issued, InstantSource clock) {
         this.issued = issued;
+        this.clock = clock;
     }
 
     @Override
@@ -33,7 +36,7 @@ public final class MtlsProvider implements AuthenticationProvider {
         if (certificate == null) {
             return Optional.empty();
         }
-        Optional<String> untimely = presented.untimely();
+        Optional<String> untimely = presented.untimely(clock.instant());
         if (untimely.isPresent()) {
             throw new RefusedException(untimely.get(), "renew the certificate, unless a clock is wrong");
         }

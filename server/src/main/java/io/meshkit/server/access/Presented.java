@@ -5,6 +5,7 @@ import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Date;
 import java.util.Optional;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -42,27 +43,24 @@ public record Presented(
      * Why the certificate is not valid at this node's time; empty if it is. The handshake has checked that, but a
      * connection may outlive its certificate.
      */
-    Optional<String> untimely() {
+    Optional<String> untimely(Instant now) {
         try {
             if (certificate != null) {
-                certificate.certificate().checkValidity();
+                certificate.certificate().checkValidity(Date.from(now));
             }
             return Optional.empty();
         } catch (CertificateNotYetValidException e) {
-            return Optional.of("the client certificate is not valid yet, and here it is " + now()
-                    + ": is this node's clock right?");
+            return Optional.of("the client certificate is not valid yet, and here it is "
+                    + now.truncatedTo(ChronoUnit.SECONDS) + ": is this node's clock right?");
         } catch (CertificateExpiredException e) {
-            return Optional.of("the client certificate has expired, and here it is " + now());
+            return Optional.of(
+                    "the client certificate has expired, and here it is " + now.truncatedTo(ChronoUnit.SECONDS));
         }
     }
 
-    private static Instant now() {
-        return Instant.now().truncatedTo(ChronoUnit.SECONDS);
-    }
-
     /** Whether there is no credential that could be valid. */
-    public boolean isEmpty() {
-        return authorization == null && (certificate == null || untimely().isPresent());
+    public boolean isEmpty(Instant now) {
+        return authorization == null && (certificate == null || untimely(now).isPresent());
     }
 
     /** The text after {@code Bearer}, if the header has that form. */

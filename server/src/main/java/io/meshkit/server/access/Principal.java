@@ -41,12 +41,12 @@ public record Principal(Grants grants) {
     }
 
     /** Whether the caller holds the scope everywhere. */
-    public boolean holds(Scope scope) {
-        return Scopes.includes(grants.whole(System.currentTimeMillis()), scope);
+    public boolean holds(Scope scope, long nowMs) {
+        return Scopes.includes(grants.whole(nowMs), scope);
     }
 
     /** The names of all scopes held everywhere, narrowest first. */
-    public List<String> scopeNames() {
-        return Scopes.namesUpTo(grants.whole(System.currentTimeMillis()));
+    public List<String> scopeNames(long nowMs) {
+        return Scopes.namesUpTo(grants.whole(nowMs));
     }
 }

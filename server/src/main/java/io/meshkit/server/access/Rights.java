@@ -68,7 +68,7 @@ public final class Rights {
         if (refusal == null || isOfOwnBindings(grants, rule, request)) {
             return answer.get();
         }
-        if (record == null || grants.refusal(rule, System.currentTimeMillis()) != null) {
+        if (record == null || grants.refusal(rule, access.clock().millis()) != null) {
             throw deny(grants, refusal, rule);
         }
         Message response;
@@ -90,8 +90,8 @@ public final class Rights {
     }
 
     /** Everybody who may read anything may read their own bindings. */
-    private static boolean isOfOwnBindings(Grants grants, VerbRule rule, Message request) {
-        long nowMs = System.currentTimeMillis();
+    private boolean isOfOwnBindings(Grants grants, VerbRule rule, Message request) {
+        long nowMs = access.clock().millis();
         if (grants.refusal(rule, nowMs) != null) {
             return false;
         }
@@ -103,8 +103,8 @@ public final class Rights {
         };
     }
 
-    private static @Nullable ErrorDetail refusalOfFilter(Grants grants, VerbRule rule, Message request) {
-        long nowMs = System.currentTimeMillis();
+    private @Nullable ErrorDetail refusalOfFilter(Grants grants, VerbRule rule, Message request) {
+        long nowMs = access.clock().millis();
         ErrorDetail refusal = grants.refusalAnywhere(rule, nowMs);
         return refusal == null || grants.coversFilter(rule, request, nowMs) ? null : refusal;
     }
@@ -119,10 +119,9 @@ public final class Rights {
     }
 
     @SuppressWarnings("unchecked") // the kind was found by the record's field
-    private static <T extends Message> boolean covers(
-            Grants grants, VerbRule rule, RecordKind<T> kind, Message record) {
+    private <T extends Message> boolean covers(Grants grants, VerbRule rule, RecordKind<T> kind, Message record) {
         T typed = (T) record;
-        return grants.refusal(rule, kind.refOf(typed), typed, System.currentTimeMillis()) == null;
+        return grants.refusal(rule, kind.refOf(typed), typed, access.clock().millis()) == null;
     }
 
     private RegistryException deny(Grants grants, ErrorDetail refusal, VerbRule rule) {

@@ -4,6 +4,8 @@ import io.meshkit.domain.kernel.DomainLimits;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -30,24 +32,19 @@ public final class Spiffe {
         return List.copyOf(groups);
     }
 
-    /** The SPIFFE id of the peer's verified certificate, if there is one that is valid now. */
-    public static Optional<String> ofPeer(@Nullable SSLSession session) {
-        return session == null
-                ? Optional.empty()
-                : PeerIdentity.of(session).filter(Spiffe::isValidNow).flatMap(PeerIdentity::spiffeId);
-    }
-
     /** The peer's verified certificate, if there is one that is valid now. */
-    public static Optional<X509Certificate> certificateOfPeer(@Nullable SSLSession session) {
+    public static Optional<X509Certificate> certificateOfPeer(@Nullable SSLSession session, Instant now) {
         return session == null
                 ? Optional.empty()
-                : PeerIdentity.of(session).filter(Spiffe::isValidNow).map(PeerIdentity::certificate);
+                : PeerIdentity.of(session)
+                        .filter(identity -> isValid(identity, now))
+                        .map(PeerIdentity::certificate);
     }
 
     /** The handshake has checked that, but a connection may outlive its certificate. */
-    private static boolean isValidNow(PeerIdentity identity) {
+    private static boolean isValid(PeerIdentity identity, Instant now) {
         try {
-            identity.certificate().checkValidity();
+            identity.certificate().checkValidity(Date.from(now));
             return true;
         } catch (CertificateException e) {
             return false;

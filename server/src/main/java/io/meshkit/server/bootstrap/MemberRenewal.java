@@ -2,7 +2,9 @@ package io.meshkit.server.bootstrap;
 
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.reload.Pause;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
@@ -10,11 +12,13 @@ import java.util.function.Supplier;
 /** Checks {@link OwnCertificate} at intervals, so that it is renewed in time. Thread: its own. */
 public final class MemberRenewal implements AutoCloseable {
     private final OwnCertificate certificate;
+    private final NodeClock clock;
     private final Thread thread;
     private volatile boolean closed;
 
-    private MemberRenewal(OwnCertificate certificate) {
+    private MemberRenewal(OwnCertificate certificate, NodeClock clock) {
         this.certificate = certificate;
+        this.clock = clock;
         this.thread = Thread.ofPlatform().name("member-renewal").daemon().unstarted(this::run);
     }
 
@@ -24,15 +28,18 @@ public final class MemberRenewal implements AutoCloseable {
             Replica replica,
             Supplier<List<Member>> members,
             RenewalAnswers self,
-            RenewalCalls others) {
-        MemberRenewal renewal = new MemberRenewal(new OwnCertificate(
-                config,
-                replica,
-                members,
-                self::renew,
-                others,
-                System::currentTimeMillis,
-                () -> ThreadLocalRandom.current().nextDouble()));
+            RenewalCalls others,
+            NodeClock clock) {
+        MemberRenewal renewal = new MemberRenewal(
+                new OwnCertificate(
+                        config,
+                        replica,
+                        members,
+                        self::renew,
+                        others,
+                        clock::millis,
+                        () -> ThreadLocalRandom.current().nextDouble()),
+                clock);
         renewal.thread.start();
         return renewal;
     }
@@ -40,7 +47,8 @@ public final class MemberRenewal implements AutoCloseable {
     private void run() {
         while (!closed) {
             try {
-                Thread.sleep(certificate.look());
+                long pauseMs = certificate.look();
+                Pause.of(clock, () -> pauseMs);
             } catch (InterruptedException e) {
                 return;
             }

@@ -19,6 +19,7 @@ import io.meshkit.v1.ExperimentFault;
 import io.meshkit.v1.ExperimentPlan;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.RegistryRecord;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,6 +43,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
 
     private final Replica replica;
     private final Disturbance disturbance;
+    private final InstantSource clock;
     private final Semaphore changes = new Semaphore(0);
 
     /** Entries up to here may have been acted on before this start. */
@@ -59,9 +61,10 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
         default void end() {}
     }
 
-    public ExperimentWatch(Replica replica, Disturbance disturbance) {
+    public ExperimentWatch(Replica replica, Disturbance disturbance, InstantSource clock) {
         this.replica = replica;
         this.disturbance = disturbance;
+        this.clock = clock;
         this.replayedIndex = replica.status().logEndIndex();
     }
 
@@ -145,8 +148,8 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
             this.proposals = proposals;
             this.action = action;
             // However wrong the wall clock is, it lasts no longer than planned.
-            long leftMs = Math.clamp(
-                    Times.unixMs(experiment.getEndsAt()) - System.currentTimeMillis(), 0, Times.ms(plan.getDuration()));
+            long leftMs =
+                    Math.clamp(Times.unixMs(experiment.getEndsAt()) - clock.millis(), 0, Times.ms(plan.getDuration()));
             this.end = Deadline.inMs(leftMs);
             this.recoveryEnd = Deadline.inMs(leftMs + RECOVERY_MS);
         }
@@ -245,10 +248,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
         /** A node that has restarted remembers nothing, but is younger than the experiment. */
         private long effects(GetQuorumStatusResponse target) {
             if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_RESTART) {
-                return Times.ms(target.getUptime())
-                                < System.currentTimeMillis() - Times.unixMs(experiment.getStartedAt())
-                        ? 1
-                        : 0;
+                return Times.ms(target.getUptime()) < clock.millis() - Times.unixMs(experiment.getStartedAt()) ? 1 : 0;
             }
             return target.getChaos().getExperiment() == experiment.getNumber()
                     ? target.getChaos().getEffects()

@@ -1,5 +1,6 @@
 package io.meshkit.server.leases;
 
+import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Set;
@@ -17,6 +18,7 @@ final class ExpiryGuard {
 
     private final Supplier<LeaseSettings> settings;
     private final LeaseMetrics metrics;
+    private final InstantSource clock;
     /** Leases that expired within the window → when, oldest first. */
     private final LinkedHashMap<Long, Long> recent = new LinkedHashMap<>();
     /** Leases that an operator has released from the guard. */
@@ -25,9 +27,10 @@ final class ExpiryGuard {
     private String releaseReason = "";
     private long engagedAtMs;
 
-    ExpiryGuard(Supplier<LeaseSettings> settings, LeaseMetrics metrics) {
+    ExpiryGuard(Supplier<LeaseSettings> settings, LeaseMetrics metrics, InstantSource clock) {
         this.settings = settings;
         this.metrics = metrics;
+        this.clock = clock;
     }
 
     /** How many peers may expire within the window, if there are this many. */
@@ -54,7 +57,7 @@ final class ExpiryGuard {
         long max = expiriesMax(Math.max(peers, together.size()));
         boolean holds = any && together.size() > max;
         if (holds && engagedAtMs == 0) {
-            engagedAtMs = System.currentTimeMillis();
+            engagedAtMs = clock.millis();
             LOG.error(
                     "mass-expiry guard: {} of {} peers would expire at once, more than {}; none does until they are"
                             + " kept alive again or an operator releases the guard",

@@ -14,7 +14,8 @@ final class LeaseClock {
     /** A longer gap between two beats means that the process was stopped, not that a timer was late. */
     static final long STOP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-    private final LongSupplier nanoTime;
+    private final LongSupplier nodeNanos;
+    private final LongSupplier processNanos;
     private final long beatNanos;
 
     // Guarded by this.
@@ -23,26 +24,32 @@ final class LeaseClock {
     private long lastBeat;
     private boolean beating;
 
-    /** @param beatNanos how often {@link #beat} is called */
-    LeaseClock(LongSupplier nanoTime, long beatNanos) {
-        this.nanoTime = nanoTime;
+    /**
+     * @param nodeNanos    the monotonic time of the node
+     * @param processNanos the real monotonic time. Stops are measured by it, so that advancing the clock of the node
+     *     does not look like a stop.
+     * @param beatNanos    how often {@link #beat} is called
+     */
+    LeaseClock(LongSupplier nodeNanos, LongSupplier processNanos, long beatNanos) {
+        this.nodeNanos = nodeNanos;
+        this.processNanos = processNanos;
         this.beatNanos = beatNanos;
-        this.countedUntil = nanoTime.getAsLong();
+        this.countedUntil = processNanos.getAsLong();
     }
 
     /** The process's own monotonic clock. */
     long real() {
-        return nanoTime.getAsLong();
+        return processNanos.getAsLong();
     }
 
     /** The time that counts for leases, in nanoseconds since some moment. */
     synchronized long now() {
-        return nanoTime.getAsLong() - stoppedNanos;
+        return nodeNanos.getAsLong() - stoppedNanos;
     }
 
     /** Notes that the process is running. */
     synchronized void beat() {
-        long now = nanoTime.getAsLong();
+        long now = processNanos.getAsLong();
         if (beating && now - lastBeat > STOP_NANOS) {
             stopped(lastBeat + beatNanos, now);
         }
@@ -53,11 +60,6 @@ final class LeaseClock {
     /** Forgets the last beat, so that the pause until the next one does not count as a stop. */
     synchronized void rest() {
         beating = false;
-    }
-
-    /** For tests: moves the time forward at once, as if nobody had kept a lease alive meanwhile. */
-    synchronized void pass(long nanos) {
-        stoppedNanos -= nanos;
     }
 
     /** Notes that nothing could be served in this interval of {@link #real}; intervals may overlap. */

@@ -41,7 +41,7 @@ public final class LeaseRights {
 
     /** @throws io.meshkit.api.RegistryException FORBIDDEN if the caller has no right to one of the leases */
     void require(Principal principal, VerbRule rule, List<Long> ids, Deadline deadline) {
-        if (principal.grants().refusalAnywhere(rule, System.currentTimeMillis()) == null) {
+        if (principal.grants().refusalAnywhere(rule, access.clock().millis()) == null) {
             return;
         }
         if (!allKnown(ids)) {
@@ -68,9 +68,9 @@ public final class LeaseRights {
         }
     }
 
-    private static <T extends Message> @Nullable ErrorDetail refusal(
+    private <T extends Message> @Nullable ErrorDetail refusal(
             StoreView view, Grants grants, VerbRule rule, RecordKind<T> kind, LeaseRow lease) {
         var ref = RecordKinds.ref(kind, lease.getName());
-        return grants.refusal(rule, ref, kind.get(view, ref), System.currentTimeMillis());
+        return grants.refusal(rule, ref, kind.get(view, ref), access.clock().millis());
     }
 }

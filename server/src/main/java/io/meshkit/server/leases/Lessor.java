@@ -7,6 +7,7 @@ import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.raft.ApplyListener;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
@@ -16,7 +17,6 @@ import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
 import io.meshkit.v1.LeaseStep;
 import io.meshkit.v1.RegionRow;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -71,11 +71,20 @@ public final class Lessor implements ApplyListener {
     /** Tells which leases are another region's. */
     private RegionRow region = RegionRow.getDefaultInstance();
 
-    public Lessor(Supplier<LeaseSettings> settings, LeaseLog log, LongSupplier nanoTime, LeaseMetrics metrics) {
+    /**
+     * @param nodeClock    leases expire by its monotonic time
+     * @param processNanos the real monotonic time, by which a suspension of the process is noticed
+     */
+    public Lessor(
+            Supplier<LeaseSettings> settings,
+            LeaseLog log,
+            NodeClock nodeClock,
+            LongSupplier processNanos,
+            LeaseMetrics metrics) {
         this.settings = settings;
         this.own = new Settlements(log);
-        this.clock = new LeaseClock(nanoTime, TimeUnit.MILLISECONDS.toNanos(TICK_MS));
-        this.guard = new ExpiryGuard(settings, metrics);
+        this.clock = new LeaseClock(nodeClock::nanos, processNanos, TimeUnit.MILLISECONDS.toNanos(TICK_MS));
+        this.guard = new ExpiryGuard(settings, metrics, nodeClock);
         this.metrics = metrics;
     }
 
@@ -86,14 +95,8 @@ public final class Lessor implements ApplyListener {
         }
     }
 
-    /**
-     * For registries in tests: acts as if this much time had passed without keep-alives. Returns when the consequences
-     * are in the state.
-     */
-    public void pass(Duration time) {
-        // New leases get their whole time before any of it passes.
-        tick();
-        clock.pass(time.toNanos());
+    /** Handles everything that is due, and returns when the consequences are in the state. */
+    public void tickAndAwait() {
         tick();
         settling().forEach(CompletableFuture::join);
     }

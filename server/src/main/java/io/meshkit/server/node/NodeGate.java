@@ -18,6 +18,7 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.QuorumMemberRecord.State;
 import io.omnirelay.transport.Errors;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 
@@ -51,17 +52,19 @@ final class NodeGate implements ServerInterceptor {
 
     private final Replica replica;
     private final NodeStanding standing;
+    private final InstantSource clock;
 
-    NodeGate(Replica replica, NodeStanding standing) {
+    NodeGate(Replica replica, NodeStanding standing, InstantSource clock) {
         this.replica = replica;
         this.standing = standing;
+        this.clock = clock;
     }
 
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Optional<X509Certificate> shown =
-                Spiffe.certificateOfPeer(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION));
+                Spiffe.certificateOfPeer(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION), clock.instant());
         Optional<NodeId> caller = shown.flatMap(standing::node);
         String method = call.getMethodDescriptor().getFullMethodName();
         if (caller.isEmpty() || !may(caller.get(), shown.get(), method)) {

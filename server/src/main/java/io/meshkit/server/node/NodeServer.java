@@ -14,6 +14,7 @@ import io.omnirelay.transport.BindFailedException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ public final class NodeServer implements AutoCloseable {
             LongSupplier checkpointBytesPerSecond,
             List<BindableService> more,
             Tracing tracing,
+            InstantSource clock,
             Executor executor)
             throws IOException {
         Path workDirectory = config.dataDirectory().resolve("sending");
@@ -61,7 +63,7 @@ public final class NodeServer implements AutoCloseable {
         tracing.ofMembers().forEach(builder::intercept);
         builder.intercept(standing.disturbance());
         // Added last, so it runs first.
-        builder.intercept(new NodeGate(replica, standing));
+        builder.intercept(new NodeGate(replica, standing, clock));
         Server server = builder.build();
         try {
             return new NodeServer(server.start());

@@ -64,8 +64,7 @@ public final class HttpRoutes {
 
     /** Like {@code /readyz}, but with details for callers that may see them. */
     private Response health(Request request) {
-        if (Presented.of(request.headers().get("authorization"), request.session())
-                .isEmpty()) {
+        if (authenticator.isAnonymous(Presented.of(request.headers().get("authorization"), request.session()))) {
             return ready();
         }
         return forObservers(request, this::details);

@@ -20,6 +20,7 @@ import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.policy.DowngradeLog;
 import io.omnirelay.transport.policy.Evaluation;
 import io.omnirelay.transport.policy.Finding.Severity;
+import java.time.InstantSource;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -35,21 +36,28 @@ public final class TransportReports implements TransportQuestions {
     private final PolicyMetrics metrics;
     private final LivePolicy live;
     private final DowngradeLog log;
+    private final InstantSource clock;
 
     public TransportReports(
-            String node, MetricRegistry registry, PolicyMetrics metrics, LivePolicy live, DowngradeLog log) {
+            String node,
+            MetricRegistry registry,
+            PolicyMetrics metrics,
+            LivePolicy live,
+            DowngradeLog log,
+            InstantSource clock) {
         this.node = node;
         this.registry = registry;
         this.metrics = metrics;
         this.live = live;
         this.log = log;
+        this.clock = clock;
     }
 
     @Override
     public GetTransportStatsResponse stats() {
         GetTransportStatsResponse.Builder stats = GetTransportStatsResponse.newBuilder()
                 .setNode(node)
-                .setTime(Timestamps.fromMillis(System.currentTimeMillis()))
+                .setTime(Timestamps.fromMillis(clock.millis()))
                 .addAllConnections(connections())
                 .setPolicy(policy());
         long calls = 0;
@@ -126,7 +134,7 @@ public final class TransportReports implements TransportQuestions {
                                 OffsetDateTime.parse(exception.expires())
                                                 .toInstant()
                                                 .toEpochMilli()
-                                        - System.currentTimeMillis(),
+                                        - clock.millis(),
                                 86_400_000L))));
         return status.setEndpoints(evaluation.endpoints().size())
                 .setViolations(evaluation.violations().size())

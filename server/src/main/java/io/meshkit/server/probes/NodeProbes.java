@@ -34,6 +34,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +54,8 @@ public record NodeProbes(
         Barrier barrier,
         LeaderProposals proposals,
         DiskGate disk,
-        Supplier<List<CertificateInUse>> certificates) {
+        Supplier<List<CertificateInUse>> certificates,
+        InstantSource clock) {
     /** @throws ConfigException if the file of probes is wrong */
     public List<ProbeKinds.Planned> plan(ServerConfig.Probes config) throws ConfigException {
         return plan(config, () -> this);
@@ -134,7 +136,9 @@ public record NodeProbes(
                 .with(
                         "certificates",
                         params -> CertificateDays.of(
-                                params, () -> node.get().certificates.get()))
+                                params,
+                                () -> node.get().certificates.get(),
+                                () -> node.get().clock.instant()))
                 .with("canary", params -> () -> node.get().writeCanary(deadline(params)));
     }
 

@@ -74,7 +74,8 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
             }
             try {
                 rights.check();
-                if (!new Principal(access.grants(principal.caller())).holds(Scope.SCOPE_READ)) {
+                if (!new Principal(access.grants(principal.caller()))
+                        .holds(Scope.SCOPE_READ, access.clock().millis())) {
                     throw RegistryException.of(
                             ErrorCode.FORBIDDEN,
                             principal.name() + " may not use WatchProbes",

@@ -21,6 +21,7 @@ import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.FinishDrainRequest;
 import io.meshkit.v1.MoveShardsRequest;
 import io.meshkit.v1.RegionRow;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -57,6 +58,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
 
     private final Changes changes = new Changes();
     private final RebalanceMetrics metrics;
+    private final InstantSource clock;
     private final Thread thread;
 
     /** What the leader knows of a namespace. */
@@ -71,8 +73,9 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
 
     private boolean leads;
 
-    public Rebalancer(RebalanceMetrics metrics, Replica replica) {
+    public Rebalancer(RebalanceMetrics metrics, Replica replica, InstantSource clock) {
         this.metrics = metrics;
+        this.clock = clock;
         this.thread = Thread.ofPlatform().name("rebalancer").daemon().unstarted(() -> run(replica));
     }
 
@@ -134,7 +137,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
         long from = System.nanoTime();
         List<Message> proposals = new ArrayList<>();
         try (StoreSnapshot view = replica.snapshot()) {
-            long nowMs = Math.max(System.currentTimeMillis(), StateMeta.lastAppliedTimeMs(view));
+            long nowMs = Math.max(clock.millis(), StateMeta.lastAppliedTimeMs(view));
             note(view, noted, all);
             RegionRow region = RegionStates.row(view);
             known.keySet().removeIf(namespace -> !RegionStates.movesShards(region, namespace));
@@ -154,7 +157,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
         propose(replica, proposals);
         Thread.sleep(Math.min(IDLE_MS, lookedMs * REST));
         long next = known.values().stream().mapToLong(Known::lookAtMs).min().orElse(Long.MAX_VALUE);
-        return Math.clamp(next - System.currentTimeMillis(), 1, IDLE_MS);
+        return Math.clamp(next - clock.millis(), 1, IDLE_MS);
     }
 
     /** Marks what has to be looked at now. Namespaces that nobody governs matter only if a peer leaves them. */

@@ -1,5 +1,6 @@
 package io.meshkit.server.reload;
 
+import io.meshkit.server.clock.NodeClock;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -12,10 +13,15 @@ public final class Pause {
 
     /** @param ms asked again during the pause; while it is 0, the pause lasts */
     public static void of(LongSupplier ms) throws InterruptedException {
-        long from = System.nanoTime();
+        of(NodeClock.system(), ms);
+    }
+
+    /** Pauses by the monotonic time of the clock, so the pause ends early if the clock is advanced. */
+    public static void of(NodeClock clock, LongSupplier ms) throws InterruptedException {
+        long from = clock.nanos();
         while (true) {
             long all = ms.getAsLong();
-            long left = all - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - from);
+            long left = all - TimeUnit.NANOSECONDS.toMillis(clock.nanos() - from);
             if (all > 0 && left <= 0) {
                 return;
             }

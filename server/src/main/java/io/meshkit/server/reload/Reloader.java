@@ -66,8 +66,8 @@ public final class Reloader implements AutoCloseable {
     private volatile @Nullable ReloadRecorder recorder;
 
     /** For a registry without files: nothing is reloaded. */
-    public static Reloader none(LiveConfig live) {
-        return new Reloader(new ConfigSources(null, null, Map.of(), List.of()), null, live, InstantSource.system());
+    public static Reloader none(LiveConfig live, InstantSource clock) {
+        return new Reloader(new ConfigSources(null, null, Map.of(), List.of()), null, live, clock);
     }
 
     /** @param start what was loaded from the sources for the start of this process */

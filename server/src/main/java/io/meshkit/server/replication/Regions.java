@@ -18,6 +18,7 @@ import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import io.meshkit.v1.Replication;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ public final class Regions implements ApplyListener {
     private final Replica replica;
     private final String quorumId;
     private final LinkIdentity identity;
+    private final InstantSource clock;
     private final Map<String, RegionLink> links = new ConcurrentHashMap<>();
     private final Semaphore changed = new Semaphore(0);
     /** As of the last change of role or record; its position is outdated. */
@@ -46,11 +48,17 @@ public final class Regions implements ApplyListener {
     /** Whether there are links to all regions that the state had at the start. Used by the replicator alone. */
     private boolean connected;
 
-    public Regions(Replica replica, String quorumId, LinkIdentity identity) {
+    public Regions(Replica replica, String quorumId, LinkIdentity identity, InstantSource clock) {
         this.replica = replica;
         this.quorumId = quorumId;
         this.identity = identity;
+        this.clock = clock;
         this.caughtUp = identity.files() == null;
+    }
+
+    /** Returns the wall time of this node, in Unix ms. */
+    long nowMs() {
+        return clock.millis();
     }
 
     @Override
@@ -151,7 +159,7 @@ public final class Regions implements ApplyListener {
             return status.toBuilder()
                     .setLagRecords(
                             Math.max(0, RegionStates.row(view).getPosition().getSequence() - sequence))
-                    .setLag(Times.duration(RegionStates.lagMs(view, sequence, System.currentTimeMillis())))
+                    .setLag(Times.duration(RegionStates.lagMs(view, sequence, nowMs())))
                     .build();
         }
     }

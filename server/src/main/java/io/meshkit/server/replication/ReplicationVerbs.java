@@ -92,7 +92,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                     .setState(own(view))
                     .setFollowFromRevision(RegionStates.followFrom(view, caller.getPosition()))
                     .setLag(Times.duration(
-                            RegionStates.lagMs(view, caller.getPosition().getSequence(), System.currentTimeMillis())))
+                            RegionStates.lagMs(view, caller.getPosition().getSequence(), regions.nowMs())))
                     .build();
         }
     }

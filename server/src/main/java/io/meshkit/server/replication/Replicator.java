@@ -105,7 +105,7 @@ public final class Replicator implements AutoCloseable {
         RegionState own = regions.own();
         List<RegionStatus> others =
                 regions.links().stream().map(link -> link.answer().status()).toList();
-        Message step = RegionSteps.next(own, regions.newest(), others, System.currentTimeMillis());
+        Message step = RegionSteps.next(own, regions.newest(), others, regions.nowMs());
         if (step != null) {
             Waits.awaitAccepted(log.replica().propose(command(step), PROPOSAL_MS), Deadline.inMs(PROPOSAL_MS));
             LOG.info(

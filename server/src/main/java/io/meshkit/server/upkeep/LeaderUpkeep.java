@@ -11,6 +11,7 @@ import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.RestoreFile;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.reload.Pause;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -56,7 +57,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final SeedAccessRequest seed;
     private final RestoreFile restore;
     private final LongSupplier intervalMs;
-    private final LongSupplier clockMs;
+    private final NodeClock clock;
     private final String version;
     private final SecureRandom random = new SecureRandom();
     private final Thread thread;
@@ -67,7 +68,6 @@ public final class LeaderUpkeep implements AutoCloseable {
      * @param seed       the first access records; without bindings if there are none
      * @param restore    the file by which the owner of the machine restores access
      * @param intervalMs between two checks of the state; > 0
-     * @param clockMs    Unix ms
      * @param version    of this software
      */
     public static LeaderUpkeep start(
@@ -77,10 +77,10 @@ public final class LeaderUpkeep implements AutoCloseable {
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
-            LongSupplier clockMs,
+            NodeClock clock,
             String version) {
         LeaderUpkeep upkeep =
-                new LeaderUpkeep(replica, clusterId, retention, seed, restore, intervalMs, clockMs, version);
+                new LeaderUpkeep(replica, clusterId, retention, seed, restore, intervalMs, clock, version);
         upkeep.thread.start();
         return upkeep;
     }
@@ -92,7 +92,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
-            LongSupplier clockMs,
+            NodeClock clock,
             String version) {
         this.replica = replica;
         this.clusterId = clusterId;
@@ -100,7 +100,7 @@ public final class LeaderUpkeep implements AutoCloseable {
         this.seed = seed;
         this.restore = restore;
         this.intervalMs = intervalMs;
-        this.clockMs = clockMs;
+        this.clock = clock;
         this.version = version;
         this.thread = Thread.ofPlatform().name("leader-upkeep").daemon().unstarted(this::run);
     }
@@ -122,7 +122,7 @@ public final class LeaderUpkeep implements AutoCloseable {
                 }
             }
             try {
-                Pause.of(more ? () -> 1 : begun ? intervalMs : () -> BEGIN_INTERVAL_MS);
+                Pause.of(clock, more ? () -> 1 : begun ? intervalMs : () -> BEGIN_INTERVAL_MS);
             } catch (InterruptedException e) {
                 return;
             }
@@ -195,7 +195,7 @@ public final class LeaderUpkeep implements AutoCloseable {
                         .setKeepFromRevision(keepFrom.getAsLong())
                         .build();
             }
-            return ExpiredApprovals.exist(view, clockMs.getAsLong() - CLOCK_SLACK_MS)
+            return ExpiredApprovals.exist(view, clock.millis() - CLOCK_SLACK_MS)
                     ? ForgetExpiredRequest.getDefaultInstance()
                     : null;
         }

@@ -58,7 +58,7 @@ public final class AccessVerbs {
                                 .orElse("as in the contract, for example CordonPeer")));
         Caller asked = principal.caller();
         if (!request.getPrincipal().isEmpty() && !request.getPrincipal().equals(principal.name())) {
-            if (!principal.holds(Scope.SCOPE_ADMIN)) {
+            if (!principal.holds(Scope.SCOPE_ADMIN, access.clock().millis())) {
                 throw RegistryException.of(
                         ErrorCode.FORBIDDEN,
                         principal.name() + " may not ask what others may do",
@@ -85,7 +85,7 @@ public final class AccessVerbs {
 
     private CanIResponse answer(StoreView view, ReadInfo info, Caller whom, Question question) {
         Grants grants = access.grants(view, whom);
-        long nowMs = System.currentTimeMillis();
+        long nowMs = access.clock().millis();
         VerbRule rule = question.verb().access();
         ErrorDetail refusal = question.refusal(view, grants, nowMs);
         CanIResponse.Builder response = CanIResponse.newBuilder()

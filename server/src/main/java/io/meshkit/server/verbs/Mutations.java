@@ -17,6 +17,7 @@ import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.MutationResult;
 import io.omnirelay.transport.WireForm;
 import java.io.IOException;
+import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
@@ -34,6 +35,7 @@ public final class Mutations {
     private final RegistryStateMachine stateMachine;
     private final Minting minting;
     private final Denials denials;
+    private final InstantSource clock;
 
     /**
      * @param requestIds      generates ids for calls without one
@@ -50,7 +52,8 @@ public final class Mutations {
             int requestBytesMax,
             RegistryStateMachine stateMachine,
             Minting minting,
-            Denials denials) {
+            Denials denials,
+            InstantSource clock) {
         this.replica = replica;
         this.proposals = proposals;
         this.barrier = barrier;
@@ -59,6 +62,7 @@ public final class Mutations {
         this.stateMachine = stateMachine;
         this.minting = minting;
         this.denials = denials;
+        this.clock = clock;
     }
 
     /**
@@ -131,7 +135,7 @@ public final class Mutations {
     private CommandOutcome dryRun(Command command, Deadline deadline) {
         barrier.confirm(deadline);
         try (StoreSnapshot snapshot = replica.snapshot()) {
-            return stateMachine.dryRun(snapshot, command, System.currentTimeMillis());
+            return stateMachine.dryRun(snapshot, command, clock.millis());
         }
     }
 }

@@ -18,6 +18,7 @@ import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ public final class NodeVerbs {
     private final QuorumStatus status;
     private final Leadership leadership;
     private final TransportQuestions transport;
+    private final InstantSource clock;
     private final Map<String, Handler> handlers;
 
     /** Answers one verb. */
@@ -45,11 +47,13 @@ public final class NodeVerbs {
             QuorumStatus status,
             Leadership leadership,
             TransportQuestions transport,
+            InstantSource clock,
             Map<String, Handler> more) {
         this.replica = replica;
         this.status = status;
         this.leadership = leadership;
         this.transport = transport;
+        this.clock = clock;
         Map<String, Handler> own = Map.of(
                 name(GetQuorumStatusRequest.getDefaultInstance()),
                         (request, principal, deadline) -> this.status.get(deadline),
@@ -96,16 +100,17 @@ public final class NodeVerbs {
 
     private WhoAmIResponse whoAmI(Principal principal) {
         Credential credential = principal.caller().credential();
+        long nowMs = clock.millis();
         WhoAmIResponse.Builder me = WhoAmIResponse.newBuilder()
                 .setPrincipal(principal.name())
                 .setMethod(principal.method())
-                .addAllScopes(principal.scopeNames())
+                .addAllScopes(principal.scopeNames(nowMs))
                 .addAllGroups(credential.getGroupsList())
                 .setCredentialId(credential.getId())
-                .addAllBindings(principal.grants().bindings(null, System.currentTimeMillis()))
-                .addAllRights(principal.grants().held(System.currentTimeMillis()))
+                .addAllBindings(principal.grants().bindings(null, nowMs))
+                .addAllRights(principal.grants().held(nowMs))
                 .setNode(replica.self().value())
-                .setTime(Times.timestamp(System.currentTimeMillis()));
+                .setTime(Times.timestamp(nowMs));
         if (credential.getExpiresAtMs() > 0) {
             me.setExpiresAt(Times.timestamp(credential.getExpiresAtMs()));
         }

@@ -38,18 +38,18 @@ final class StreamRights {
      */
     boolean review() {
         long newest = access.revision();
-        if (newest == revision && System.nanoTime() - reviewedNanos < REVIEW_NANOS) {
+        if (newest == revision && access.clock().nanos() - reviewedNanos < REVIEW_NANOS) {
             return false;
         }
         // Before the check, so that rights that end in between are not taken for rights to nothing.
         grants = access.grants(principal.caller());
-        reviewedMs = System.currentTimeMillis();
+        reviewedMs = access.clock().millis();
         revalidation.check();
         List<String> valid = grants.bindings(XdsService.RULE, reviewedMs);
         boolean changed = newest != revision || !valid.equals(bindings);
         bindings = valid;
         revision = newest;
-        reviewedNanos = System.nanoTime();
+        reviewedNanos = access.clock().nanos();
         return changed;
     }
 

@@ -9,12 +9,14 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,9 +35,10 @@ class AuthenticatorTest {
 
     @BeforeEach
     void load() throws Exception {
-        AccessState state = new AccessState(Principals.parse("access.yaml", PrincipalsTest.DOCUMENT), replica);
+        AccessState state =
+                new AccessState(Principals.parse("access.yaml", PrincipalsTest.DOCUMENT), replica, NodeClock.system());
         authenticator = new Authenticator(
-                List.of(new TokenProvider(state, TestAccess.uses()), new MtlsProvider(null)),
+                List.of(new TokenProvider(state, TestAccess.uses()), new MtlsProvider(null, NodeClock.system())),
                 state,
                 SecondLook.NEVER,
                 new Denials(metrics, book));
@@ -115,7 +118,7 @@ class AuthenticatorTest {
                         .authorize(Presented.of(List.of("Bearer mkr_reader"), null), rule(Scope.SCOPE_READ))
                         .name())
                 .isEqualTo("reader");
-        assertThat(Presented.of(List.of(), null).isEmpty()).isTrue();
+        assertThat(Presented.of(List.of(), null).isEmpty(Instant.now())).isTrue();
     }
 
     @Test

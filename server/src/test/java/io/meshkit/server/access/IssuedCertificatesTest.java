@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.meshkit.server.access.AuthenticationProvider.RefusedException;
+import io.meshkit.server.clock.NodeClock;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.PeerIdentity;
@@ -37,7 +38,8 @@ class IssuedCertificatesTest {
         Path file = Files.writeString(
                 directory.resolve("issuer.pem"), workloads.root().certificatePem());
         provider = new MtlsProvider(
-                new IssuedCertificates(file, (serial, spiffeId) -> spiffeId.equals(recorded.get(serial))));
+                new IssuedCertificates(file, (serial, spiffeId) -> spiffeId.equals(recorded.get(serial))),
+                NodeClock.system());
     }
 
     private static X509Certificate certificate(CertificateAuthority authority, String spiffeId) {

@@ -5,6 +5,7 @@ import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.v1.Credential;
 
 /** Callers and their rights for tests of what lies behind the access check. */
@@ -30,7 +31,8 @@ public final class TestAccess {
                             "access.yaml",
                             "principals: [{name: tester, scopes: [mesh.admin], token-sha256: " + "00".repeat(32)
                                     + "}]"),
-                    replica);
+                    replica,
+                    NodeClock.system());
         } catch (Exception e) {
             throw new AssertionError(e);
         }

@@ -33,6 +33,7 @@ import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.SecondLook;
 import io.meshkit.server.access.TestAccess;
 import io.meshkit.server.access.TokenProvider;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.SeedAccessRequest;
@@ -99,7 +100,7 @@ class JwtProviderTest {
                 List.of(
                         new JwtProvider(() -> rules, keys, nowMs::get),
                         new TokenProvider(access, TestAccess.uses()),
-                        new MtlsProvider(null)),
+                        new MtlsProvider(null, NodeClock.system())),
                 access,
                 SecondLook.NEVER,
                 TestAccess.denials());
@@ -165,7 +166,8 @@ class JwtProviderTest {
     @Test
     void authenticate_claimedScopes_narrowAndNeverWiden() {
         String narrowed = ISSUER.token(claims -> claims.claim("scope", "openid mesh.read mesh.observe"));
-        assertThat(principal(narrowed, Scope.SCOPE_READ).scopeNames()).containsExactly("mesh.observe", "mesh.read");
+        assertThat(principal(narrowed, Scope.SCOPE_READ).scopeNames(System.currentTimeMillis()))
+                .containsExactly("mesh.observe", "mesh.read");
         assertThat(refusal(narrowed, Scope.SCOPE_OPERATE).code()).isEqualTo(ErrorCode.FORBIDDEN);
         String wide = ISSUER.token(claims -> claims.claim("scp", List.of("mesh.admin")));
         assertThat(principal(wide, Scope.SCOPE_OPERATE).name()).isEqualTo("jwt:alice");

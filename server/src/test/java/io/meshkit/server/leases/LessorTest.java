@@ -114,15 +114,21 @@ class LessorTest {
         assertThat(leader.lessor.counts().alive()).isZero();
     }
 
+    private void advance(Duration time) {
+        leader.lessor.tick();
+        leader.clock.advance(time);
+        leader.lessor.tickAndAwait();
+    }
+
     @Test
     void timeThatPassesAtOnce_endsWhatItWouldHaveEnded() {
         register("p", 3_000);
-        leader.lessor.pass(Duration.ofMillis(2_900));
+        advance(Duration.ofMillis(2_900));
         assertThat(status("p")).isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
-        leader.lessor.pass(Duration.ofMillis(200));
+        advance(Duration.ofMillis(200));
         assertThat(status("p")).isEqualTo(PeerStatus.PEER_STATUS_SUSPECT);
         for (int i = 0; i < 6; i++) {
-            leader.lessor.pass(Duration.ofSeconds(1));
+            advance(Duration.ofSeconds(1));
         }
         assertThat(status("p")).isEqualTo(PeerStatus.PEER_STATUS_LEFT);
     }

@@ -10,6 +10,8 @@ import io.meshkit.domain.Queries;
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.ApplyListener;
+import io.meshkit.server.clock.AdjustableClock;
+import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.v1.Command;
@@ -42,6 +44,7 @@ final class SimulatedLog implements AutoCloseable {
 
     /** One node's end of the log; it leads as long as the log's term is its own, or it has not heard of another. */
     final class Node implements LeaseLog {
+        final AdjustableClock clock = new AdjustableClock(new SuppliedClock(System::currentTimeMillis, () -> nanos));
         final Lessor lessor;
         long believedTerm;
         boolean leads = true;
@@ -49,7 +52,11 @@ final class SimulatedLog implements AutoCloseable {
         Node(LeaseSettings settings) {
             believedTerm = term;
             lessor = new Lessor(
-                    () -> settings, this, () -> nanos, new LeaseMetrics(new com.codahale.metrics.MetricRegistry()));
+                    () -> settings,
+                    this,
+                    clock,
+                    () -> nanos,
+                    new LeaseMetrics(new com.codahale.metrics.MetricRegistry()));
             listeners.add(lessor);
         }
 

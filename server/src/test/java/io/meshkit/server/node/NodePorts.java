@@ -2,6 +2,7 @@ package io.meshkit.server.node;
 
 import io.grpc.BindableService;
 import io.meshkit.server.access.AdminHorizon;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.tracing.Tracing;
@@ -48,11 +49,13 @@ final class NodePorts {
                         Optional::empty,
                         new AdminHorizon(System::currentTimeMillis),
                         List::of,
-                        Optional::empty),
+                        Optional::empty,
+                        NodeClock.system()),
                 new LeaderLog(replica, disk),
                 () -> config.limits().checkpointBytesPerSecond(),
                 services,
                 Tracing.OFF,
+                NodeClock.system(),
                 executor);
     }
 }

@@ -17,6 +17,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Starts;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.leases.LeaseAnswers;
@@ -98,6 +99,7 @@ class PeerCallsTest {
                         new Lessor(
                                 LeaseSettings::defaults,
                                 new ReplicaLeaseLog(replica),
+                                NodeClock.system(),
                                 System::nanoTime,
                                 new LeaseMetrics(new MetricRegistry())),
                         leases -> {}))),

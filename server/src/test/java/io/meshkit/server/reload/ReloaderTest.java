@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.config.Effective.Difference;
 import io.meshkit.server.process.QuorumFiles;
@@ -224,7 +225,7 @@ class ReloaderTest {
 
     @Test
     void registryWithoutAFile_saysSo() {
-        assertThat(Reloader.none(live).reload("ada").problems())
+        assertThat(Reloader.none(live, NodeClock.system()).reload("ada").problems())
                 .containsExactly("this registry has no configuration file to reload");
     }
 }

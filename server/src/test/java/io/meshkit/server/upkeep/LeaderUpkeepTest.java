@@ -9,6 +9,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.kernel.Rows;
 import io.meshkit.domain.records.ApprovalKind;
 import io.meshkit.server.access.RestoreFile;
+import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Peers;
 import io.meshkit.storage.StoreSnapshot;
@@ -79,7 +80,7 @@ class LeaderUpkeepTest {
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 5,
-                clockMs::get,
+                new SuppliedClock(clockMs::get, System::nanoTime),
                 "1");
     }
 

@@ -7,6 +7,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.server.access.RestoreFile;
+import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Peer;
@@ -109,7 +110,7 @@ class RetentionTest {
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 10,
-                () -> 0,
+                new SuppliedClock(() -> 0, System::nanoTime),
                 "1")) {
             assertThat(upkeep).isNotNull();
             assertThat(hasKey()).isFalse();

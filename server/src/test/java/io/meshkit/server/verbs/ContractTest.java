@@ -15,6 +15,7 @@ import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.leases.LeaseVerbs;
 import io.meshkit.server.members.MemberVerbs;
@@ -92,7 +93,8 @@ class ContractTest {
     }
 
     private NodeVerbs nodeVerbs() {
-        return new NodeVerbs(replica, null, new Leadership(replica, List::<NodeId>of, null), null, more());
+        return new NodeVerbs(
+                replica, null, new Leadership(replica, List::<NodeId>of, null), null, NodeClock.system(), more());
     }
 
     private Map<String, NodeVerbs.Handler> more() {

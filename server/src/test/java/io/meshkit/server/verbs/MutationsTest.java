@@ -12,6 +12,7 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.FakeLeader;
@@ -53,7 +54,8 @@ class MutationsTest {
             2_000,
             new RegistryStateMachine(),
             new Minting(new SecureRandom(), Map.of()),
-            TestAccess.denials());
+            TestAccess.denials(),
+            NodeClock.system());
     private final Verb verb = Contract.verbs().stream()
             .filter(candidate -> candidate.name().equals("RegisterPeer"))
             .findFirst()

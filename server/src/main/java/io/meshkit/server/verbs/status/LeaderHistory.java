@@ -4,6 +4,7 @@ import com.google.protobuf.util.Timestamps;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.v1.LeaderSeen;
+import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -16,19 +17,19 @@ final class LeaderHistory {
     private final Deque<LeaderSeen> seen = new ArrayDeque<>();
 
     /** Notes each change until the replica is closed. */
-    void follow(Replica replica) {
+    void follow(Replica replica, InstantSource clock) {
         // Asked for first, so that no change is missed.
         CompletableFuture<Void> change = replica.leaderChange();
-        look(replica);
-        change.thenRun(() -> follow(replica));
+        look(replica, clock);
+        change.thenRun(() -> follow(replica, clock));
     }
 
-    private void look(Replica replica) {
+    private void look(Replica replica, InstantSource clock) {
         long term = replica.currentTerm();
         String leader = replica.leader().map(NodeId::value).orElse("");
         // Else the two may not belong together, and another change follows.
         if (term == replica.currentTerm()) {
-            note(leader, term, System.currentTimeMillis());
+            note(leader, term, clock.millis());
         }
     }
 

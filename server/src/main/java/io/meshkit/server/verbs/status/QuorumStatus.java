@@ -15,6 +15,7 @@ import io.meshkit.v1.CertificateInUse;
 import io.meshkit.v1.ChaosStatus;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
+import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -34,6 +35,7 @@ public final class QuorumStatus {
     private final LeaderHistory leaders = new LeaderHistory();
     private final Supplier<List<CertificateInUse>> certificates;
     private final Supplier<Optional<ChaosStatus>> chaos;
+    private final InstantSource clock;
     private final long startedNanos = System.nanoTime();
 
     /**
@@ -52,7 +54,8 @@ public final class QuorumStatus {
             Supplier<Optional<String>> trouble,
             AdminHorizon administrators,
             Supplier<List<CertificateInUse>> certificates,
-            Supplier<Optional<ChaosStatus>> chaos) {
+            Supplier<Optional<ChaosStatus>> chaos,
+            InstantSource clock) {
         this.replica = replica;
         this.readiness = readiness;
         this.clusterId = clusterId;
@@ -63,7 +66,8 @@ public final class QuorumStatus {
         this.administrators = administrators;
         this.certificates = certificates;
         this.chaos = chaos;
-        leaders.follow(replica);
+        this.clock = clock;
+        leaders.follow(replica, clock);
     }
 
     /** Whether this process can do its work; if not, only a new one can. */
@@ -100,7 +104,7 @@ public final class QuorumStatus {
                     .setUptime(Duration.newBuilder()
                             .setSeconds(uptimeNanos / 1_000_000_000)
                             .setNanos((int) (uptimeNanos % 1_000_000_000)))
-                    .setTime(Timestamps.fromMillis(System.currentTimeMillis()))
+                    .setTime(Timestamps.fromMillis(clock.millis()))
                     .setDiskFreeBytes(disk.freeBytes())
                     .setDiskLow(disk.isLow())
                     .setTrouble(trouble.get().orElse(""))

@@ -1,0 +1,51 @@
+package io.meshkit.server.clock;
+
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** A clock that runs with another one and can be moved relative to it. Thread-safe. */
+public final class AdjustableClock implements NodeClock {
+    private final NodeClock base;
+    private final AtomicLong wallOffsetMs = new AtomicLong();
+    private final AtomicLong monotonicOffsetNanos = new AtomicLong();
+
+    /** Creates a clock that runs with the clock of the operating system. */
+    public AdjustableClock() {
+        this(NodeClock.system());
+    }
+
+    public AdjustableClock(NodeClock base) {
+        this.base = base;
+    }
+
+    @Override
+    public long millis() {
+        return base.millis() + wallOffsetMs.get();
+    }
+
+    @Override
+    public long nanos() {
+        return base.nanos() + monotonicOffsetNanos.get();
+    }
+
+    /**
+     * Lets time pass at once, in both wall time and monotonic time. It counts for leases, as if the node had been
+     * running and had received no keep-alive.
+     *
+     * @throws IllegalArgumentException if the time is negative
+     */
+    public void advance(Duration time) {
+        if (time.isNegative()) {
+            throw new IllegalArgumentException("monotonic time cannot go back: " + time);
+        }
+        long nanos = time.toNanos();
+        // The wall time moves first, so that an expiry is never recorded with the earlier time.
+        jump(time);
+        monotonicOffsetNanos.addAndGet(nanos);
+    }
+
+    /** Moves only the wall time, forward or back, as an operator or a time service does. */
+    public void jump(Duration offset) {
+        wallOffsetMs.addAndGet(offset.toMillis());
+    }
+}

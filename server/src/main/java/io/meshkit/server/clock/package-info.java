@@ -1,0 +1,8 @@
+/**
+ * The time of a node. Each node has one {@link io.meshkit.server.clock.NodeClock}, which it is given when it starts.
+ * Only this package reads the wall clock of the system; the build checks that.
+ */
+@NullMarked
+package io.meshkit.server.clock;
+
+import org.jspecify.annotations.NullMarked;
