@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
 import io.omnirelay.mesh.control.v1.LeadershipControlServiceGrpc;
@@ -42,9 +43,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real processes, asked by clients of the original system: its gRPC stubs, and a plain HTTP client. */
+/** Three nodes, asked by clients of the original system: its gRPC stubs, and a plain HTTP client. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ControlIT {
+    private static final String KILLED = "node-3";
+
     @TempDir
     static Path directory;
 
@@ -53,7 +56,8 @@ class ControlIT {
 
     @BeforeAll
     static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 3, Map.of());
+        quorum = TestQuorum.start(
+                QuorumFiles.create(directory, 3, Map.of("raft", QuorumFiles.STEADY_LEADER)), List.of(KILLED));
         rest = new Rest(quorum, "node-1");
         for (String peer : List.of("n1", "n2")) {
             ok(post("/meshkit/peers", "{\"peer\":{\"id\":\"" + peer + "\",\"role\":\"worker\"}}"));
@@ -210,11 +214,8 @@ class ControlIT {
     @Test
     @Order(5)
     void watch_overGrpc_beginsWithTheState_resumesAtAnotherNode_whenItsNodeIsKilled() throws Exception {
-        String follower = quorum.nodes().stream()
-                .filter(node -> !node.equals(leader()) && !node.equals("node-1"))
-                .findFirst()
-                .orElseThrow();
-        Iterator<ShardDiffNotification> stream = shards(follower)
+        quorum.makeLeader("node-2");
+        Iterator<ShardDiffNotification> stream = shards(KILLED)
                 .watch(ShardWatchRequest.newBuilder().setNamespace("orders").build());
         List<ShardDiffNotification> seen = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
@@ -229,7 +230,7 @@ class ControlIT {
         assertThat(change.getPrevious().getOwnerNodeId()).isEqualTo("n1");
         assertThat(change.getHistory().getPreviousOwnerNodeId()).isEqualTo("n1");
 
-        quorum.kill(follower);
+        quorum.kill(KILLED);
         assertThatThrownBy(stream::next).isInstanceOf(StatusRuntimeException.class);
         assign("s2", "n2");
         assign("s1", "n1");
@@ -257,16 +258,8 @@ class ControlIT {
                 .isInstanceOfSatisfying(
                         StatusRuntimeException.class,
                         e -> assertThat(e.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT));
-        quorum.start(follower);
-        quorum.awaitReady(follower);
-    }
-
-    private static String leader() {
-        try {
-            return quorum.leader();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
+        quorum.startInJvm(KILLED);
+        quorum.awaitReady(KILLED);
     }
 
     @Test

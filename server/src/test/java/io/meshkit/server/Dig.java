@@ -2,26 +2,24 @@ package io.meshkit.server;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import io.meshkit.server.process.Tool;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /** BIND's dig, asking a port of this machine. */
 record Dig(int port) {
     /** Its output, with single blanks. */
-    String ask(String arguments) throws IOException {
-        Process dig;
+    String ask(String arguments) throws IOException, InterruptedException {
+        Tool dig;
         try {
-            dig = new ProcessBuilder(("dig -r @127.0.0.1 +time=20 -p " + port + " " + arguments).split(" "))
-                    .redirectErrorStream(true)
-                    .start();
+            dig = Tool.run(("dig -r @127.0.0.1 +time=20 -p " + port + " " + arguments).split(" "));
         } catch (IOException e) {
             return abort("dig is not installed (Debian: bind9-dnsutils)");
         }
-        return new String(dig.getInputStream().readAllBytes(), StandardCharsets.UTF_8).replaceAll("[ \t]+", " ");
+        return dig.output().replaceAll("[ \t]+", " ");
     }
 
-    List<String> answers(String question) throws IOException {
+    List<String> answers(String question) throws IOException, InterruptedException {
         return ask("+short " + question).lines().toList();
     }
 

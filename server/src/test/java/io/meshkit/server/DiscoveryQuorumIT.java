@@ -3,9 +3,9 @@ package io.meshkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
-import io.meshkit.server.process.ForkPorts;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
+import io.meshkit.server.process.TestPorts;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.server.xds.AdsClient;
 import io.meshkit.v1.Peer;
@@ -13,19 +13,22 @@ import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What real nodes give out when they cannot know that it is current. */
 @Timeout(300)
+@Order(10)
 class DiscoveryQuorumIT {
     private static final String ORDERS = "orders.service.mesh.internal";
 
     @Test
     void nodeWithoutAMajority_sendsXdsClientsAway_andKeepsAnsweringDns(@TempDir Path directory) throws Exception {
-        try (TestQuorum quorum = TestQuorum.start(directory, 3, Map.of())) {
+        try (TestQuorum quorum = TestQuorum.start(QuorumFiles.create(directory, 3, Map.of()), List.of("node-2"))) {
             RegisterPeerRequest peer = RegisterPeerRequest.newBuilder()
                     .setPeer(Peer.newBuilder()
                             .setId("a")
@@ -34,16 +37,16 @@ class DiscoveryQuorumIT {
                                     .setTransport("grpc")
                                     .setAddress("10.0.0.1:80")))
                     .build();
-            quorum.kill("node-1");
+            quorum.stop("node-1");
             TestQuorum.eventually(() -> TestQuorum.as(
                             QuorumFiles.ADMIN_TOKEN, PeerServiceGrpc.newBlockingStub(quorum.channel("node-2")))
                     .registerPeer(peer));
-            quorum.kill("node-3");
+            quorum.stop("node-3");
             quorum.process("node-2").pause();
 
             // It has missed the peer, and must not say that there is no such name.
-            Dig dig = new Dig(ForkPorts.find(1).getFirst());
-            quorum.start("node-1", "--set", "dns.port=" + dig.port());
+            Dig dig = new Dig(TestPorts.find(1).getFirst());
+            quorum.startInJvm("node-1", "dns.port=" + dig.port());
             dig.await(ORDERS, "status: ");
             assertThat(dig.ask(ORDERS)).contains("SERVFAIL");
 

@@ -3,7 +3,7 @@ package io.meshkit.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meshkit.server.process.ForkPorts;
+import io.meshkit.server.process.TestPorts;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
@@ -41,7 +41,7 @@ class DnsIT {
     @BeforeAll
     static void start(@TempDir Path directory) throws Exception {
         region = new MemoryRegion(directory, "eu");
-        dig = new Dig(ForkPorts.find(1).getFirst());
+        dig = new Dig(TestPorts.find(1).getFirst());
         region.start("dns.port=" + dig.port(), "dns.domain=mesh.test.");
         region.client
                 .clusters()

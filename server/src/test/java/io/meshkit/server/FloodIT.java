@@ -13,10 +13,12 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Callers who ask too much cost the quorum neither its leader nor anybody's lease. Real processes. */
+/** Callers who ask too much cost the quorum neither its leader nor anybody's lease. */
+@Order(12)
 class FloodIT {
     private static final int FLOODERS = 16;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
@@ -32,8 +34,8 @@ class FloodIT {
                 "{identity-ops-per-second: 10, identity-burst-ops: 10}",
                 // The flooders take their share of the machine, too, of which a small one has not much.
                 "raft",
-                "{election-timeout-min-ms: 3000, election-timeout-max-ms: 6000}");
-        try (TestQuorum quorum = TestQuorum.start(directory, 3, settings);
+                QuorumFiles.STEADY_LEADER);
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 3, settings);
                 Rest admin = new Rest(quorum, quorum.leader())) {
             String leader = quorum.leader();
             long term = quorum.statusOf(leader).getTerm();

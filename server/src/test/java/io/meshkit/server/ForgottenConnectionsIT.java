@@ -17,10 +17,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A firewall between the members forgets connections, and tells nobody: real processes. */
+/** A firewall between the members forgets connections, and tells nobody. */
+@Order(11)
 class ForgottenConnectionsIT {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
@@ -47,7 +49,7 @@ class ForgottenConnectionsIT {
                     new ArrayList<>(
                             List.of(files.firewall(member, member.raft()), files.firewall(member, member.nodePort()))));
         }
-        try (TestQuorum quorum = TestQuorum.start(files)) {
+        try (TestQuorum quorum = TestQuorum.start(files, List.of())) {
             Mutators mutators = new Mutators(quorum);
             mutators.start(1);
             mutators.awaitAcknowledged(20);

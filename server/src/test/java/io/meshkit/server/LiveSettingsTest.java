@@ -25,10 +25,12 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every setting that is said to change while a node runs does so in a running node: a part of it uses another value. */
+@Isolated("It changes the log level of the JVM.")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class LiveSettingsTest {
     private static final String POLICY = "transport-policy.";

@@ -6,6 +6,7 @@ import io.meshkit.raft.FatalHandler;
 import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.server.process.Tool;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -21,10 +22,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members whose data directory has forgotten what they acknowledged: real processes. */
+/** Members whose data directory has forgotten what they acknowledged. */
+@Order(5)
 class LostDataIT {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
 
@@ -33,23 +36,24 @@ class LostDataIT {
 
     @Test
     void memberWhoseDataAreGoneOrOld_comesBackByItself() throws Exception {
-        try (TestQuorum quorum = TestQuorum.start(directory, 3, Map.of())) {
+        String lost = "node-3";
+        try (TestQuorum quorum = TestQuorum.start(QuorumFiles.create(directory, 3, Map.of()), List.of(lost))) {
             Mutators mutators = new Mutators(quorum);
             mutators.start(2);
             mutators.awaitAcknowledged(50);
-            String lost = followerOf(quorum);
+            quorum.makeLeader("node-1");
             quorum.kill(lost);
             Path copy = directory.resolve("copy");
             copy(data(quorum, lost), copy);
             DurableFiles.deleteTree(data(quorum, lost));
-            quorum.start(lost, "--set", "node.initial-state=existing");
+            quorum.startInJvm(lost, "node.initial-state=existing");
             quorum.awaitReady(lost);
             mutators.awaitAcknowledged(mutators.acknowledged() + 50);
 
-            quorum.kill(lost);
+            quorum.stop(lost);
             DurableFiles.deleteTree(data(quorum, lost));
             copy(copy, data(quorum, lost));
-            quorum.start(lost, "--set", "node.initial-state=existing");
+            quorum.startProcess(lost, "--set", "node.initial-state=existing");
             quorum.awaitReady(lost);
             assertThat(quorum.process(lost).output()).contains("are an old copy");
             mutators.stop();
@@ -74,14 +78,14 @@ class LostDataIT {
     /** That two members have lost what the third acknowledged cannot be known without it. */
     @Test
     void memberWhoseHistoryTheOthersHaveLost_stopsAndNamesTheRevisions() throws Exception {
-        try (TestQuorum quorum = TestQuorum.start(directory, 3, Map.of())) {
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 3, Map.of())) {
             register(quorum, "common");
-            quorum.killAll();
+            quorum.stopAll();
             List<String> forgetful = List.of("node-2", "node-3");
             for (String node : forgetful) {
                 copy(data(quorum, node), directory.resolve("copy-" + node));
             }
-            quorum.startAll();
+            quorum.startAllInJvm();
             register(quorum, "forgotten-1");
             register(quorum, "forgotten-2");
             long revision = quorum.statusOf(quorum.leader()).getRevision();
@@ -94,34 +98,34 @@ class LostDataIT {
             TestQuorum.as(QuorumFiles.ADMIN_TOKEN, QuorumServiceGrpc.newBlockingStub(quorum.channel("node-1")))
                     .createSnapshot(CreateSnapshotRequest.getDefaultInstance());
             long term = quorum.statusOf("node-1").getTerm();
-            quorum.killAll();
+            quorum.stopAll();
             for (String node : forgetful) {
                 DurableFiles.deleteTree(data(quorum, node));
                 copy(directory.resolve("copy-" + node), data(quorum, node));
-                quorum.start(node);
+                quorum.startInJvm(node);
             }
             register(quorum, "instead");
             // Else the first member could lead, and the others would be in the wrong. It may have stood for election.
             while (quorum.statusOf(quorum.leader()).getTerm() < term + 4) {
                 handOver(quorum);
             }
-            quorum.start("node-1");
+            quorum.startProcess("node-1");
             assertThat(quorum.process("node-1").exitStatus(120)).isEqualTo(FatalHandler.EXIT_STATUS);
             assertThat(quorum.process("node-1").output())
                     .contains("revisions " + (revision - 1) + " to " + revision + " are others there");
 
             DurableFiles.deleteTree(data(quorum, "node-1"));
-            quorum.start("node-1", "--set", "node.initial-state=existing");
+            quorum.startInJvm("node-1", "node.initial-state=existing");
             quorum.awaitReady("node-1");
         }
     }
 
     @Test
     void onlyMemberWithoutData_refusesToStart() throws Exception {
-        try (TestQuorum quorum = TestQuorum.start(directory, 1, Map.of())) {
-            quorum.killAll();
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 1, Map.of())) {
+            quorum.stopAll();
             DurableFiles.deleteTree(data(quorum, "node-1"));
-            quorum.start("node-1", "--set", "node.initial-state=existing");
+            quorum.startProcess("node-1", "--set", "node.initial-state=existing");
             assertThat(quorum.process("node-1").exitStatus(120)).isNotZero();
             assertThat(quorum.process("node-1").output()).contains("node-1 is the only member");
         }
@@ -129,14 +133,6 @@ class LostDataIT {
 
     private static Path data(TestQuorum quorum, String node) {
         return quorum.member(node).directory().resolve("data");
-    }
-
-    private static String followerOf(TestQuorum quorum) throws InterruptedException {
-        String leader = quorum.leader();
-        return quorum.nodes().stream()
-                .filter(node -> !node.equals(leader))
-                .findFirst()
-                .orElseThrow();
     }
 
     private static void register(TestQuorum quorum, String peer) throws InterruptedException {
@@ -173,9 +169,7 @@ class LostDataIT {
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {
         Files.createDirectories(to);
-        Process process = new ProcessBuilder("cp", "-a", from + "/.", to.toString())
-                .inheritIO()
-                .start();
-        assertThat(process.waitFor()).isZero();
+        Tool copy = Tool.run("cp", "-a", from + "/.", to.toString());
+        assertThat(copy.exitCode()).as(copy.output()).isZero();
     }
 }

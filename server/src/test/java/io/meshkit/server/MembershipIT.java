@@ -36,12 +36,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members come and go under writes: real processes. */
+/** Members come and go under writes. A member is a process where its exit code or console output matters. */
+@Order(3)
 class MembershipIT {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
+
+    private static final Map<String, String> SETTINGS = Map.of("raft", QuorumFiles.STEADY_LEADER);
 
     @TempDir
     Path directory;
@@ -50,20 +54,22 @@ class MembershipIT {
 
     @Test
     void membersChangeUnderWrites_andNothingAcknowledgedIsLost() throws Exception {
-        try (TestQuorum started = TestQuorum.start(directory, 3, Map.of())) {
+        String former = "node-2";
+        String wiped = "node-3";
+        try (TestQuorum started = TestQuorum.start(QuorumFiles.create(directory, 3, SETTINGS), List.of(former))) {
             quorum = started;
             Mutators mutators = new Mutators(quorum);
             mutators.start(4);
             mutators.awaitAcknowledged(50);
 
             // A fourth comes.
-            add(quorum.startJoiner("node-4", "node-1"));
+            add(quorum.startJoiner("node-4", "node-1", SETTINGS));
             quorum.awaitReady("node-4");
             assertThat(voters()).containsExactlyInAnyOrder("node-1", "node-2", "node-3", "node-4");
             mutators.awaitAcknowledged(mutators.acknowledged() + 50);
 
             // The leader cannot be removed; once another leads, it can.
-            String former = quorum.leader();
+            quorum.makeLeader(former);
             assertThat(refusal(() -> remove(former)).code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
             assertThat(refusal(() -> remove("node-9")).code()).isEqualTo(ErrorCode.NOT_FOUND);
             transferFrom(former);
@@ -73,19 +79,16 @@ class MembershipIT {
             mutators.awaitAcknowledged(mutators.acknowledged() + 50);
 
             // It stays away: also when somebody starts it again.
-            quorum.start(former);
+            quorum.startProcess(former);
             assertThat(quorum.process(former).exitStatus(120)).isEqualTo(FatalHandler.REMOVED_STATUS);
             assertThat(quorum.process(former).output()).contains("was removed from the quorum");
 
             // One loses its disk: it must not come back under its id, but may as another.
-            String wiped = voters().stream()
-                    .filter(node -> !node.equals(leaderNow()))
-                    .findFirst()
-                    .orElseThrow();
-            quorum.kill(wiped);
+            quorum.makeLeader("node-1");
+            quorum.stop(wiped);
             DurableFiles.deleteTree(quorum.member(wiped).directory().resolve("data"));
             String survivor = leaderNow();
-            replace(wiped, quorum.startJoiner("node-5", survivor));
+            replace(wiped, quorum.startJoiner("node-5", survivor, SETTINGS));
             quorum.awaitReady("node-5");
             assertThat(voters()).hasSize(3).contains("node-5").doesNotContain(wiped);
             mutators.awaitAcknowledged(mutators.acknowledged() + 50);
@@ -99,12 +102,12 @@ class MembershipIT {
 
     @Test
     void removalThatWouldCostTheMajority_isRefused_andAMemberWithoutDataIsNoNewcomer() throws Exception {
-        try (TestQuorum started = TestQuorum.start(directory, 3, Map.of())) {
+        try (TestQuorum started = TestQuorum.inJvm(directory, 3, SETTINGS)) {
             quorum = started;
-            String leader = quorum.leader();
-            List<String> others =
-                    quorum.nodes().stream().filter(node -> !node.equals(leader)).toList();
-            quorum.kill(others.get(0));
+            String leader = "node-1";
+            List<String> others = List.of("node-2", "node-3");
+            quorum.makeLeader(leader);
+            quorum.stop(others.get(0));
 
             RegistryException refused = refusal(() -> remove(others.get(1)));
             assertThat(refused.code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
@@ -113,7 +116,7 @@ class MembershipIT {
             // Its disk is new, and somebody starts it as one who joins: the others know better.
             QuorumFiles.Member lost = quorum.member(others.get(0));
             DurableFiles.deleteTree(lost.directory().resolve("data"));
-            quorum.start(others.get(0), "--set", "node.initial-state=join");
+            quorum.startProcess(others.get(0), "--set", "node.initial-state=join");
             quorum.awaitReady(others.get(0));
             assertThat(quorum.process(others.get(0)).output()).contains("has lost what it promised");
             awaitVoters(3);

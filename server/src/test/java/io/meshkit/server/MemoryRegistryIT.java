@@ -5,22 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Informer;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.server.process.TestJvm;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.WatchPeersRequest;
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -46,24 +45,16 @@ class MemoryRegistryIT extends RegistryContract {
 
     /** Neither Raft nor a store on the disk is there to be loaded. */
     private static Process start(Path files) throws IOException {
-        String classPath = Stream.of(
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"))
-                                .split(File.pathSeparator))
-                .filter(entry -> !entry.contains("ratis") && !entry.contains("rocksdbjni"))
-                .collect(Collectors.joining(File.pathSeparator));
-        return new ProcessBuilder(List.of(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx256m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "--enable-native-access=ALL-UNNAMED",
-                        "--sun-misc-unsafe-memory-access=allow",
-                        "-cp",
-                        classPath,
-                        MemoryServer.class.getName(),
-                        files.toString(),
-                        directory.resolve("cache").toString()))
-                .redirectError(ProcessBuilder.Redirect.INHERIT)
+        List<String> command =
+                new ArrayList<>(TestJvm.command(entry -> !entry.contains("ratis") && !entry.contains("rocksdbjni")));
+        command.addAll(List.of(
+                MemoryServer.class.getName(),
+                files.toString(),
+                directory.resolve("cache").toString()));
+        Path log = Files.createDirectories(Path.of("target", "test-logs")).resolve("memory-server.log");
+        // The protocol under test uses standard input and output, which NodeProcess does not offer.
+        return new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
     }
 

@@ -43,12 +43,14 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What only the running parts of two regions can get wrong: links, feed, backfill, lessor. */
 @Timeout(180)
+@Order(9)
 class RegionLinkIT {
     private static final MutationOptions WHY = MutationOptions.newBuilder()
             .setReason("test")

@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** What applications rely on, whatever the registry is made of: a quorum of processes, or one in memory. */
+/** What applications rely on, whatever the registry is made of: a quorum, or one in memory. */
 abstract class RegistryContract {
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
     private static final long PATIENCE_SECONDS = 60;

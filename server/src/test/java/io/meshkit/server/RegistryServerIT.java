@@ -12,10 +12,10 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.CurrentTermRequest;
 import io.meshkit.internal.v1.NodeServiceGrpc;
-import io.meshkit.server.process.ForkPorts;
 import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.ServerProcess;
+import io.meshkit.server.process.TestPorts;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.CountAuditRequest;
@@ -47,12 +47,17 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three real processes, real TLS, real disks. The tests share the quorum and leave it whole. */
+/**
+ * Three nodes with real TLS and real disks. The tests share the quorum and leave it whole. The nodes begin as processes
+ * and come back in this JVM once all have been killed.
+ */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(1)
 class RegistryServerIT {
     /** Snapshots and purges so often that a node that was away needs a checkpoint. */
     private static final Map<String, String> SETTINGS = Map.of(
@@ -73,7 +78,7 @@ class RegistryServerIT {
 
     @BeforeAll
     static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 3, SETTINGS);
+        quorum = TestQuorum.ofProcesses(directory, 3, SETTINGS);
         mutators = new Mutators(quorum);
     }
 
@@ -108,6 +113,7 @@ class RegistryServerIT {
     }
 
     @Test
+    @Tag("core")
     @Order(1)
     void leaderKilledAmidMutations_eachAcknowledgedOne_isThereOnce() throws Exception {
         mutators.start(8);
@@ -121,7 +127,7 @@ class RegistryServerIT {
                 .contains(leader)
                 .last()
                 .isNotEqualTo(leader);
-        quorum.start(leader);
+        quorum.startProcess(leader);
         mutators.awaitAcknowledged(killedAt + 200);
         mutators.stop();
         quorum.awaitReady(leader);
@@ -135,7 +141,7 @@ class RegistryServerIT {
         mutators.start(8);
         mutators.awaitAcknowledged(mutators.acknowledged() + 100);
         quorum.killAll();
-        quorum.startAll();
+        quorum.startAllInJvm();
         mutators.awaitAcknowledged(mutators.acknowledged() + 100);
         mutators.stop();
 
@@ -145,16 +151,14 @@ class RegistryServerIT {
     @Test
     @Order(3)
     void nodeAwayBeyondTheLog_comesBack_catchesUpByACheckpoint() throws Exception {
-        String away = quorum.nodes().stream()
-                .filter(node -> !node.equals(leader()))
-                .findFirst()
-                .orElseThrow();
-        quorum.kill(away);
+        String away = "node-3";
+        quorum.makeLeader("node-1");
+        quorum.takeDown(away);
         mutators.start(8);
         mutators.awaitAcknowledged(mutators.acknowledged() + 300);
         mutators.stop();
         awaitSnapshotOfAll(away);
-        quorum.start(away);
+        quorum.startProcess(away);
         quorum.awaitReady(away);
 
         assertNothingLostNothingTwice();
@@ -179,14 +183,6 @@ class RegistryServerIT {
         return TestQuorum.eventually(() -> as(QuorumServiceGrpc.newBlockingStub(quorum.channel(node)))
                 .createSnapshot(CreateSnapshotRequest.getDefaultInstance())
                 .getLogIndex());
-    }
-
-    private static String leader() {
-        try {
-            return quorum.leader();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
-        }
     }
 
     @Test
@@ -323,33 +319,35 @@ class RegistryServerIT {
             assertThat(again.exitStatus(120)).isEqualTo(1);
             assertThat(again.output()).contains("cannot be bound");
         }
-        int port = ForkPorts.find(1).getFirst();
+        int port = TestPorts.find(1).getFirst();
         try (ServerProcess again = ServerProcess.start(
                 config, "--set", "listen.raft-port=" + port, "--set", "members[0].raft-port=" + port)) {
             assertThat(again.exitStatus(120)).isEqualTo(1);
             assertThat(again.output()).contains("in use by another process");
         }
-        quorum.kill("node-1");
+        quorum.takeDown("node-1");
         try (ServerProcess other = ServerProcess.start(config, "--set", "cluster.id=" + UUID.randomUUID())) {
             assertThat(other.exitStatus(120)).isEqualTo(1);
             assertThat(other.output())
                     .contains("belongs to cluster " + quorum.files().clusterId());
         }
-        quorum.start("node-1");
+        quorum.startInJvm("node-1");
         quorum.awaitReady("node-1");
     }
 
     @Test
     @Order(9)
     void leaderTerminated_handsOverAndEnds() throws Exception {
-        String leader = quorum.leader();
+        String leader = "node-3";
+        quorum.makeProcess(leader);
+        quorum.makeLeader(leader);
 
         int status = quorum.process(leader).terminate();
 
         // 128 + SIGTERM: what a JVM ends with after its shutdown hooks.
         assertThat(status).isEqualTo(143);
         assertThat(quorum.process(leader).output()).contains("leads now");
-        quorum.start(leader);
+        quorum.startInJvm(leader);
         quorum.awaitReady(leader);
         assertNothingLostNothingTwice();
     }

@@ -36,7 +36,7 @@ class ReloadIT {
 
     @Test
     void node_takesWhatItCan_refusesTheRest_andAlwaysStartsAgain() throws Exception {
-        try (TestQuorum quorum = TestQuorum.start(directory, 1, Map.of());
+        try (TestQuorum quorum = TestQuorum.ofProcesses(directory, 1, Map.of());
                 Rest rest = new Rest(quorum, "node-1")) {
             Path file = quorum.member("node-1").config();
             String text = Files.readString(file);
@@ -75,7 +75,7 @@ class ReloadIT {
             // Nothing of a reload is on the disk: whenever the process is killed, the next start reads the file.
             Files.writeString(file, text + "watch: {watchers-max: 4}\n");
             quorum.kill("node-1");
-            quorum.start("node-1");
+            quorum.startProcess("node-1");
             quorum.awaitReady("node-1");
             assertThat(rest.call(READER_TOKEN, "GET", "/meshkit/capacity", "").body())
                     .contains("\"watchesMax\":4");

@@ -43,8 +43,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The SDK's watches and informers on three real processes, over gRPC's own port and over HTTP/3. */
+/** The SDK's watches and informers on three nodes that are killed one after the other, over gRPC's own port and over HTTP/3. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(4)
 class SdkWatchIT {
     private static final int WATCHERS_PER_TRANSPORT = 12;
 
@@ -67,7 +68,7 @@ class SdkWatchIT {
 
     @BeforeAll
     static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 3, SETTINGS);
+        quorum = TestQuorum.ofProcesses(directory, 3, SETTINGS);
         mutators = new Mutators(quorum);
         Path ca = Files.writeString(
                 directory.resolve("clients-ca.pem"), quorum.files().clientCaPem());
@@ -170,12 +171,16 @@ class SdkWatchIT {
     void nodesKilledUnderLoad_everyWatcherIsToldTheAuditHistory() throws Exception {
         mutators.start(4);
         mutators.awaitAcknowledged(100);
-        for (String victim : List.of(quorum.leader(), "node-1", "node-2")) {
+        String leader = quorum.leader();
+        List<String> victims = new ArrayList<>(quorum.nodes());
+        victims.remove(leader);
+        victims.addFirst(leader);
+        for (String victim : victims) {
             quorum.kill(victim);
             mutators.awaitAcknowledged(mutators.acknowledged() + 60);
             // Nothing is kept of the log here: under full load a member could install for ever and still be behind.
             mutators.stop();
-            quorum.start(victim);
+            quorum.startInJvm(victim);
             quorum.awaitReady(victim);
             mutators.start(4);
             mutators.awaitAcknowledged(mutators.acknowledged() + 40);
@@ -247,14 +252,14 @@ class SdkWatchIT {
     @Order(4)
     void quorumAway_informersServeWhatTheyHeld_andGoOnWhenItIsBack() throws Exception {
         int held = informers.getFirst().size();
-        quorum.killAll();
+        quorum.stopAll();
         for (Informer<Peer> informer : informers) {
             await("an informer to notice", informer::isStale);
             assertThat(informer.size()).isEqualTo(held);
             assertThat(informer.get("peer-1")).isPresent();
             assertThat(informer.list()).hasSize(held);
         }
-        quorum.startAll();
+        quorum.startAllInJvm();
         clients.getFirst()
                 .peers()
                 .register(

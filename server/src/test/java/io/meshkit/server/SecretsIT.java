@@ -49,6 +49,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -57,6 +58,7 @@ import org.junit.jupiter.api.io.TempDir;
  * afterwards. On the way: a JWT holds on every node as long as its bindings do, and what a follower refuses stands in
  * the audit history.
  */
+@Order(8)
 class SecretsIT {
     private static final String MARK = "b3s0nd3rs-g3h31m-und-l4ng-g3nug-zum-f1nd3n";
     private static final long NOW_MS = System.currentTimeMillis();
@@ -72,7 +74,7 @@ class SecretsIT {
     @BeforeAll
     static void start() throws Exception {
         Path jwks = Files.writeString(directory.resolve("jwks.json"), ISSUER.jwks());
-        quorum = TestQuorum.start(
+        quorum = TestQuorum.ofProcesses(
                 directory,
                 3,
                 Map.of(

@@ -53,6 +53,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -62,6 +63,7 @@ import org.junit.jupiter.api.io.TempDir;
  *
  * <p>An allowed call may fail, for its request is empty; but not because of who asks.
  */
+@Order(30)
 class VerbAccessIT {
     private static final Path PAGE = Path.of("../docs/api.md");
     private static final Pattern ROW =
@@ -111,7 +113,7 @@ class VerbAccessIT {
                         .isNull();
             }
         }
-        quorum = TestQuorum.start(directory, 1, Map.of());
+        quorum = TestQuorum.inJvm(directory, 1, Map.of());
         rest = new Rest(quorum, "node-1");
         http3 = quorum.http3("node-1");
         AccessServiceGrpc.AccessServiceBlockingStub admin = AccessServiceGrpc.newBlockingStub(quorum.channel("node-1"));

@@ -43,8 +43,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Watches and lists of three real processes, while nodes are killed. */
+/** Watches and lists of three nodes, while the two that are processes are killed. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(7)
 class WatchIT {
     private static final int WATCHERS = 12;
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(180);
@@ -65,7 +66,7 @@ class WatchIT {
 
     @BeforeAll
     static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 3, SETTINGS);
+        quorum = TestQuorum.start(QuorumFiles.create(directory, 3, SETTINGS), List.of("node-2", "node-3"));
         mutators = new Mutators(quorum);
     }
 
@@ -163,18 +164,15 @@ class WatchIT {
         mutators.start(4);
         mutators.awaitAcknowledged(100);
         for (int round = 0; round < 2; round++) {
-            String victim = round == 0
-                    ? quorum.leader()
-                    : quorum.nodes().stream()
-                            .filter(node -> !node.equals(leader()))
-                            .findFirst()
-                            .orElseThrow();
+            // The first victim is the leader, the second a follower.
+            String victim = round == 0 ? "node-2" : "node-3";
+            quorum.makeLeader(round == 0 ? victim : "node-1");
             quorum.kill(victim);
             long then = mutators.acknowledged();
             mutators.awaitAcknowledged(then + 100);
             // Nothing is kept of the log here: under full load a member could install for ever and still be behind.
             mutators.stop();
-            quorum.start(victim);
+            quorum.startInJvm(victim);
             quorum.awaitReady(victim);
             mutators.start(4);
             mutators.awaitAcknowledged(mutators.acknowledged() + 50);
@@ -202,14 +200,6 @@ class WatchIT {
                 assertThat(change.getEvents(0).getRecord())
                         .isEqualTo(audit.get(i).getChanges(0).getAfter());
             }
-        }
-    }
-
-    private static String leader() {
-        try {
-            return quorum.leader();
-        } catch (InterruptedException e) {
-            throw new AssertionError(e);
         }
     }
 

@@ -49,8 +49,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Leases on real processes: leaders are killed and stopped while some are kept alive and some are not. */
+/** Leases on real time: leaders are killed and stopped while some are kept alive and some are not. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Order(2)
 class LeaseIT {
     private static final long TTL_MS = 3_000;
     /** Long enough for a machine that is busy with other things. */
@@ -69,7 +70,7 @@ class LeaseIT {
 
     @BeforeAll
     static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 3, SETTINGS);
+        quorum = TestQuorum.start(QuorumFiles.create(directory, 3, SETTINGS), List.of("node-2", "node-3"));
         keeper = new Keeper(quorum);
         for (int i = 0; i < 8; i++) {
             long lease = register("kept-" + i);
@@ -241,11 +242,13 @@ class LeaseIT {
     @Test
     @Order(2)
     void leaderKilled_keptLeasesLive_silentOnesStillEnd() throws Exception {
-        String leader = quorum.leader();
+        String leader = "node-2";
+        quorum.makeLeader(leader);
+        awaitKeptAliveAgain();
         quorum.kill(leader);
         awaitKeptAliveAgain();
         leavesByItself("silent-2");
-        quorum.start(leader);
+        quorum.startInJvm(leader);
         quorum.awaitReady(leader);
         awaitKeptAliveAgain();
         assertNothingKeptWasLost();
@@ -254,7 +257,10 @@ class LeaseIT {
     @Test
     @Order(3)
     void leaderStopped_andWokenUpDeposed_expiresNothing() throws Exception {
-        String old = quorum.leader();
+        String old = "node-3";
+        quorum.makeLeader(old);
+        // It must hold the leases before it is stopped, or it would have none to expire.
+        awaitKeptAliveAgain();
         long term = quorum.statusOf(old).getTerm();
         quorum.process(old).pause();
         try {
@@ -290,10 +296,12 @@ class LeaseIT {
         assertThat(b.getElected()).isFalse();
         write(a.getFencingToken());
 
-        String leader = quorum.leader();
+        String leader = "node-3";
+        quorum.makeLeader(leader);
+        awaitKeptAliveAgain();
         quorum.kill(leader);
         awaitKeptAliveAgain();
-        quorum.start(leader);
+        quorum.startInJvm(leader);
         quorum.awaitReady(leader);
         assertThat(scope().getLeaderId()).isEqualTo("a");
         write(a.getFencingToken());

@@ -21,11 +21,15 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class Mutators {
     private static final long STEP_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(180);
 
+    /** Clients slow down this far beyond the count that the test last waited for, to leave CPU time to starting nodes. */
+    private static final long FULL_SPEED_MARGIN = 100;
+
     private final TestQuorum quorum;
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
     private final AtomicLong newestRevision = new AtomicLong();
     private final List<Thread> clients = new ArrayList<>();
+    private volatile long awaited;
     private volatile boolean running;
     private volatile RegistryException unexpected;
 
@@ -65,6 +69,7 @@ public final class Mutators {
     }
 
     public void awaitAcknowledged(long count) throws InterruptedException {
+        awaited = count;
         long start = System.nanoTime();
         while (acknowledged.get() < count) {
             if (unexpected != null) {
@@ -86,6 +91,9 @@ public final class Mutators {
                     .setPeer(Peer.newBuilder().setId(id).setRole("worker"))
                     .build();
             while (!tried(request, turn++)) {
+                pause();
+            }
+            if (acknowledged.get() > awaited + FULL_SPEED_MARGIN) {
                 pause();
             }
         }

@@ -4,6 +4,7 @@ import io.meshkit.server.access.Tokens;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,9 @@ import java.util.stream.IntStream;
 public final class QuorumFiles {
     public static final String ADMIN_TOKEN = "mkr_admin-token-of-a-test";
     public static final String READER_TOKEN = "mkr_reader-token-of-a-test";
+
+    /** A value for the section {@code raft} with which a busy machine does not elect another leader. */
+    public static final String STEADY_LEADER = "{election-timeout-min-ms: 3000, election-timeout-max-ms: 6000}";
 
     private static final Duration VALIDITY = Duration.ofDays(1);
 
@@ -41,7 +45,7 @@ public final class QuorumFiles {
 
     /** The files of a node that is to join a quorum of which it knows one member. */
     public Member join(Path directory, String node, Member known, Map<String, String> settings) throws IOException {
-        List<Integer> ports = ForkPorts.find(4);
+        List<Integer> ports = TestPorts.find(4);
         Member joiner =
                 new Member(node, directory.resolve(node), ports.get(0), ports.get(1), ports.get(2), ports.get(3));
         writeTls(joiner);
@@ -54,7 +58,7 @@ public final class QuorumFiles {
      * @param settings extra lines of the configuration by section, for example {@code raft → "{…}"}
      */
     public static QuorumFiles create(Path directory, int nodes, Map<String, String> settings) throws IOException {
-        List<Integer> ports = ForkPorts.find(4 * nodes);
+        List<Integer> ports = TestPorts.find(4 * nodes);
         List<Member> members = IntStream.range(0, nodes)
                 .mapToObj(i -> new Member(
                         "node-" + (i + 1),
@@ -122,10 +126,7 @@ public final class QuorumFiles {
 
     /** Puts a firewall before a port of the member: the others, started after this, connect through it. */
     public Firewall firewall(Member member, int port) throws IOException {
-        int before = ForkPorts.find(1).getFirst();
-        while (isTaken(before)) {
-            before = ForkPorts.find(1).getFirst();
-        }
+        int before = TestPorts.find(1).getFirst();
         for (Member other : members) {
             if (!other.equals(member)) {
                 String config = Files.readString(other.config());
@@ -135,11 +136,23 @@ public final class QuorumFiles {
         return Firewall.before(port, before);
     }
 
-    /** By a member that does not run yet. */
-    private boolean isTaken(int port) {
-        return members.stream()
-                .anyMatch(member -> List.of(member.https(), member.grpc(), member.raft(), member.nodePort())
-                        .contains(port));
+    /** Gives the members certificates that the registry renews, and the key that signs the new ones. */
+    public void enableRenewal() throws IOException {
+        CertificateAuthority first = QuorumAuthority.FIRST_MEMBERS.create(clusterId.toString(), VALIDITY);
+        Credential issuer = QuorumAuthority.MEMBERS
+                .create(clusterId.toString(), Duration.ofDays(365))
+                .root();
+        for (Member member : members) {
+            Path tls = member.directory().resolve("tls");
+            writeRaft(member, first, first.root().certificatePem() + issuer.certificatePem());
+            Files.writeString(tls.resolve("server-ca.pem"), clientCaPem() + issuer.certificatePem());
+            SecretFiles.write(tls.resolve("member-issuer.pem"), issuer.certificatePem());
+            SecretFiles.write(tls.resolve("member-issuer.key"), issuer.privateKeyPem());
+            String setting = "  member-issuer: {certificate: tls/member-issuer.pem, key: tls/member-issuer.key}\n";
+            Files.writeString(
+                    member.config(),
+                    Files.readString(member.config()).replace("bootstrap:\n", "bootstrap:\n" + setting));
+        }
     }
 
     public CertificateAuthority raftCa() {

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 
 /** One server in a JVM of its own, whose output goes to a file. */
-public final class ServerProcess implements AutoCloseable {
+public final class ServerProcess implements TestNode {
     private static final Duration END_LIMIT = Duration.ofSeconds(120);
 
     private final NodeProcess process;
@@ -23,31 +23,14 @@ public final class ServerProcess implements AutoCloseable {
 
     /** Starts the server of this test's class path. */
     public static ServerProcess start(Path config, String... arguments) throws IOException {
-        return start(NodeArchive.flags(), Map.of(), config, arguments);
+        return start(Map.of(), config, arguments);
     }
 
-    /** The same, as something that sets environment variables starts it. */
-    public static ServerProcess start(Map<String, String> environment, Path config) throws IOException {
-        return start(NodeArchive.flags(), environment, config);
-    }
-
-    /** @param flags of the JVM, the class path among them */
-    static ServerProcess start(List<String> flags, Path config, String... arguments) throws IOException {
-        return start(flags, Map.of(), config, arguments);
-    }
-
-    private static ServerProcess start(
-            List<String> flags, Map<String, String> environment, Path config, String... arguments) throws IOException {
+    /** The same, with additional environment variables. */
+    public static ServerProcess start(Map<String, String> environment, Path config, String... arguments)
+            throws IOException {
         Path output = Files.createTempFile(config.toAbsolutePath().getParent(), "output-", ".txt");
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-Xmx256m",
-                "-XX:+UseSerialGC",
-                // Tests start many servers and run them briefly: the quick compiler alone serves best.
-                "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow"));
-        command.addAll(flags);
+        List<String> command = new ArrayList<>(TestJvm.command(entry -> true));
         command.addAll(List.of("io.meshkit.server.RegistryServer", "--config", config.toString()));
         command.addAll(List.of(arguments));
         return new ServerProcess(
@@ -59,6 +42,7 @@ public final class ServerProcess implements AutoCloseable {
         return process.pid();
     }
 
+    @Override
     public boolean isAlive() {
         return process.isAlive();
     }
@@ -96,6 +80,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /** What it has printed so far. */
+    @Override
     public String output() {
         try {
             return Files.readString(output);

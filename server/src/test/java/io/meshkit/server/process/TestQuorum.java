@@ -6,16 +6,21 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.server.InJvmNode;
+import io.meshkit.server.clock.AdjustableClock;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.TransferLeadershipRequest;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,44 +28,60 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** A quorum of server processes, and gRPC channels to them. Thread: one, except for {@link #channel}. */
+/**
+ * A quorum, and gRPC channels to its nodes. Each node runs either in this JVM or as a process. A process costs seconds
+ * of CPU time, so use one only for a node that is killed or paused, or whose exit code or console output matters.
+ *
+ * <p>One thread starts and stops nodes; any thread may call them.
+ */
 public final class TestQuorum implements AutoCloseable {
     private static final long START_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(180);
     private static final long READ_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     private final QuorumFiles files;
-    private final List<String> flags;
-    private final Map<String, ServerProcess> processes = new LinkedHashMap<>();
+    private final Map<String, TestNode> running = new ConcurrentHashMap<>();
+    private final Map<String, AdjustableClock> clocks = new ConcurrentHashMap<>();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    private TestQuorum(QuorumFiles files, List<String> flags) {
+    private TestQuorum(QuorumFiles files) {
         this.files = files;
-        this.flags = flags;
         for (QuorumFiles.Member member : files.members()) {
             channels.put(member.node(), connect(files, member.grpc()));
         }
     }
 
-    /** Starts all nodes and waits until they are ready. */
-    public static TestQuorum start(Path directory, int nodes, Map<String, String> settings)
+    /** Starts all nodes as processes and waits until they are ready. */
+    public static TestQuorum ofProcesses(Path directory, int nodes, Map<String, String> settings)
             throws IOException, InterruptedException {
-        return start(QuorumFiles.create(directory, nodes, settings));
+        QuorumFiles files = QuorumFiles.create(directory, nodes, settings);
+        return start(
+                files, files.members().stream().map(QuorumFiles.Member::node).toList());
     }
 
-    /** The same of a quorum whose files there are. */
-    public static TestQuorum start(QuorumFiles files) throws IOException, InterruptedException {
-        return start(files, NodeArchive.flags());
+    /** Starts all nodes in this JVM and waits until they are ready. */
+    public static TestQuorum inJvm(Path directory, int nodes, Map<String, String> settings)
+            throws IOException, InterruptedException {
+        return start(QuorumFiles.create(directory, nodes, settings), List.of());
     }
 
-    /** @param flags of the nodes' JVMs, the class path among them */
-    static TestQuorum start(QuorumFiles files, List<String> flags) throws IOException, InterruptedException {
-        TestQuorum quorum = new TestQuorum(files, flags);
+    /** Starts the named nodes as processes and the others in this JVM, and waits until all are ready. */
+    public static TestQuorum start(QuorumFiles files, List<String> processes) throws IOException, InterruptedException {
+        TestQuorum quorum = new TestQuorum(files);
         try {
-            quorum.startAll();
+            for (String node : processes) {
+                quorum.startProcess(node);
+            }
+            for (String node : quorum.nodes()) {
+                if (!processes.contains(node)) {
+                    quorum.startInJvm(node);
+                }
+            }
+            quorum.awaitAllReady();
         } catch (IOException | InterruptedException | AssertionError e) {
             // Nobody else would stop what has been started.
-            quorum.close();
-            throw e;
+            try (quorum) {
+                throw e;
+            }
         }
         return quorum;
     }
@@ -117,10 +138,13 @@ public final class TestQuorum implements AutoCloseable {
         }
     }
 
-    public void startAll() throws IOException, InterruptedException {
-        for (String node : nodes()) {
-            start(node);
-        }
+    /** Starts all nodes again, in this JVM, and waits until they are ready. */
+    public void startAllInJvm() throws InterruptedException {
+        nodes().forEach(this::startInJvm);
+        awaitAllReady();
+    }
+
+    private void awaitAllReady() throws InterruptedException {
         for (String node : nodes()) {
             awaitReady(node);
         }
@@ -133,35 +157,87 @@ public final class TestQuorum implements AutoCloseable {
                 .build();
     }
 
-    /** Starts a node that waits until it is added. */
-    public QuorumFiles.Member startJoiner(String node, String known) throws IOException {
+    /** Starts a node in this JVM that waits until it is added. */
+    public QuorumFiles.Member startJoiner(String node, String known, Map<String, String> settings) throws IOException {
         Path directory = member(known).directory().getParent();
-        QuorumFiles.Member joiner = files.join(directory, node, member(known), Map.of());
+        QuorumFiles.Member joiner = files.join(directory, node, member(known), settings);
         channels.put(node, connect(files, joiner.grpc()));
-        start(node);
+        startInJvm(node);
         return joiner;
     }
 
     public boolean isRunning(String node) {
-        return processes.containsKey(node) && processes.get(node).isAlive();
+        return running.containsKey(node) && running.get(node).isAlive();
     }
 
-    public void start(String node, String... arguments) throws IOException {
-        processes.put(node, ServerProcess.start(flags, member(node).config(), arguments));
+    /** @param arguments of the server's command line */
+    public void startProcess(String node, String... arguments) throws IOException {
+        started(node, ServerProcess.start(member(node).config(), arguments));
+    }
+
+    /** @param settings as key=value */
+    public void startInJvm(String node, String... settings) {
+        AdjustableClock clock = clocks.computeIfAbsent(node, unused -> new AdjustableClock());
+        started(node, InJvmNode.start(member(node).config(), clock, List.of(settings)));
+    }
+
+    private void started(String node, TestNode started) {
+        running.put(node, started);
         channels.get(node).resetConnectBackoff();
     }
 
     public ServerProcess process(String node) {
-        return processes.get(node);
+        if (running.get(node) instanceof ServerProcess process) {
+            return process;
+        }
+        throw new IllegalStateException(node + " is not a process");
     }
 
+    private InJvmNode inJvmNode(String node) {
+        if (running.get(node) instanceof InJvmNode inJvm) {
+            return inJvm;
+        }
+        throw new IllegalStateException(node + " does not run in this JVM");
+    }
+
+    /** Returns the clock of a node in this JVM. The node keeps it when it is started again. */
+    public AdjustableClock clock(String node) {
+        inJvmNode(node);
+        return clocks.get(node);
+    }
+
+    /** Lets time pass on all nodes, which must run in this JVM. They react within a second. */
+    public void advance(Duration time) {
+        nodes().forEach(node -> clock(node).advance(time));
+    }
+
+    /** Stops a node in this JVM in an orderly way. */
+    public void stop(String node) throws InterruptedException {
+        inJvmNode(node).close();
+    }
+
+    /** Kills the node if it is a process, and stops it otherwise. For tests that only need it to be away. */
+    public void takeDown(String node) throws InterruptedException {
+        running.get(node).close();
+    }
+
+    /** Starts the node again as a process unless it is one, and waits until it is ready. */
+    public void makeProcess(String node) throws IOException, InterruptedException {
+        if (running.get(node) instanceof InJvmNode) {
+            stop(node);
+            startProcess(node);
+            awaitReady(node);
+        }
+    }
+
+    /** Sends kill -9 to a process. */
     public void kill(String node) throws InterruptedException {
-        processes.get(node).kill();
+        process(node).kill();
     }
 
     public void killAll() throws InterruptedException {
-        for (ServerProcess process : processes.values()) {
-            process.kill();
+        for (String node : nodes()) {
+            kill(node);
         }
     }
 
@@ -169,9 +245,9 @@ public final class TestQuorum implements AutoCloseable {
     public void awaitReady(String node) throws InterruptedException {
         long start = System.nanoTime();
         while (!status(node).map(GetQuorumStatusResponse::getReady).orElse(false)) {
-            if (!processes.get(node).isAlive() || System.nanoTime() - start > START_LIMIT_NANOS) {
+            if (!running.get(node).isAlive() || System.nanoTime() - start > START_LIMIT_NANOS) {
                 throw new AssertionError(
-                        node + " did not become ready:\n" + processes.get(node).output());
+                        node + " did not become ready:\n" + running.get(node).output());
             }
             channels.get(node).resetConnectBackoff();
             Thread.sleep(50);
@@ -219,11 +295,58 @@ public final class TestQuorum implements AutoCloseable {
         throw new AssertionError("no leader");
     }
 
+    /** Transfers the leadership to the node, unless it leads already. */
+    public void makeLeader(String node) throws InterruptedException {
+        long start = System.nanoTime();
+        while (!leader().equals(node)) {
+            if (System.nanoTime() - start > START_LIMIT_NANOS) {
+                throw new AssertionError(node + " did not become the leader");
+            }
+            try {
+                as(QuorumFiles.ADMIN_TOKEN, QuorumServiceGrpc.newBlockingStub(channel(node)))
+                        .transferLeadership(TransferLeadershipRequest.newBuilder()
+                                .setNode(node)
+                                .build());
+            } catch (StatusRuntimeException e) {
+                // A node that is still catching up cannot take over yet.
+                ErrorCode code = Errors.of(e).code();
+                if (code != ErrorCode.PRECONDITION_FAILED && !code.retryable()) {
+                    throw e;
+                }
+                Thread.sleep(50);
+            }
+        }
+    }
+
+    /** Kills the processes and stops the other nodes, the leader last so that it has nobody to hand over to. */
+    public void stopAll() throws InterruptedException {
+        List<String> order = new ArrayList<>();
+        for (String node : running.keySet()) {
+            boolean leads = running.get(node) instanceof InJvmNode inJvm
+                    && inJvm.isAlive()
+                    && status(node)
+                            .filter(status -> status.getRole().equals("leader"))
+                            .isPresent();
+            order.add(leads ? order.size() : 0, node);
+        }
+        close(order);
+    }
+
+    /** Closes the later nodes even if an earlier one reports a failure. */
+    private void close(List<String> nodes) throws InterruptedException {
+        if (!nodes.isEmpty()) {
+            try (TestNode last = running.get(nodes.getLast())) {
+                close(nodes.subList(0, nodes.size() - 1));
+            }
+        }
+    }
+
     @Override
     public void close() throws InterruptedException {
-        channels.values().forEach(ManagedChannel::shutdownNow);
-        for (ServerProcess process : processes.values()) {
-            process.close();
+        try {
+            stopAll();
+        } finally {
+            channels.values().forEach(ManagedChannel::shutdownNow);
         }
     }
 }

@@ -12,6 +12,7 @@ import io.meshkit.client.opentelemetry.OpenTelemetryObserver;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.server.process.Tool;
 import io.meshkit.server.tracing.Collector.Received;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
@@ -37,14 +38,22 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Traces through a quorum of real processes, as a collector receives them. */
+/** Traces through a quorum, as a collector receives them. */
+@Order(6)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TracingIT {
+    /** The last two tests make this follower a process, to examine its loaded classes and its console. */
+    private static final String SPARE = "node-3";
+
     @TempDir
     static Path directory;
 
@@ -54,14 +63,11 @@ class TracingIT {
     private static String leader;
     private static String follower;
 
-    /** Is restarted with other settings. */
-    private static String spare;
-
     @BeforeAll
     static void start() throws Exception {
         collector = new Collector();
         // The tests name the leader, so a busy machine must not elect another.
-        quorum = TestQuorum.start(
+        quorum = TestQuorum.inJvm(
                 directory,
                 3,
                 Map.of(
@@ -69,6 +75,7 @@ class TracingIT {
                         "{election-timeout-min-ms: 8000, election-timeout-max-ms: 10000}",
                         "tracing",
                         "{endpoint: '" + collector.address() + "'}"));
+        quorum.makeLeader("node-1");
         application = OpenTelemetrySdk.builder()
                 .setPropagators(ContextPropagators.create(W3CTraceContextPropagator.getInstance()))
                 .setTracerProvider(SdkTracerProvider.builder()
@@ -89,10 +96,10 @@ class TracingIT {
     @BeforeEach
     void findRoles() throws InterruptedException {
         leader = quorum.leader();
-        List<String> others =
-                quorum.nodes().stream().filter(node -> !node.equals(leader)).toList();
-        follower = others.getFirst();
-        spare = others.getLast();
+        follower = quorum.nodes().stream()
+                .filter(node -> !node.equals(leader))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static Span work() {
@@ -184,13 +191,15 @@ class TracingIT {
     }
 
     @Test
-    @Timeout(60)
+    @Order(Order.DEFAULT + 2)
+    @Timeout(240)
     void collectorThatRefuses_isLogged_andFailsNoCall() throws Exception {
+        quorum.makeProcess(SPARE);
         collector.answerWith(403);
         try {
-            assertThat(register(leader, ADMIN_TOKEN, "refused", traceparent(work())))
+            assertThat(register(SPARE, ADMIN_TOKEN, "refused", traceparent(work())))
                     .isEqualTo(200);
-            while (!quorum.process(leader).output().contains("HTTP status code 403")) {
+            while (!quorum.process(SPARE).output().contains("HTTP status code 403")) {
                 Thread.sleep(50);
             }
         } finally {
@@ -270,38 +279,37 @@ class TracingIT {
     }
 
     @Test
+    @Order(Order.DEFAULT + 1)
     void switchedOff_nodeLoadsNoClassOfIt_switchedOn_itBeginsTraces() throws Exception {
-        Path config = quorum.member(spare).config();
+        Path config = quorum.member(SPARE).config();
         String tracing = Files.readString(config);
         restart(tracing.replaceFirst("(?m)^tracing:.*", ""));
-        assertThat(register(spare, ADMIN_TOKEN, "untraced", traceparent(work())))
+        assertThat(register(SPARE, ADMIN_TOKEN, "untraced", traceparent(work())))
                 .isEqualTo(200);
         List<String> whileOff = classesOfOpenTelemetry();
 
         restart(tracing.replace("{endpoint:", "{sampled-per-million: 1000000, endpoint:"));
-        assertThat(register(spare, ADMIN_TOKEN, "sampled", "none")).isEqualTo(200);
+        assertThat(register(SPARE, ADMIN_TOKEN, "sampled", "none")).isEqualTo(200);
 
         assertThat(whileOff).isEmpty();
         assertThat(classesOfOpenTelemetry()).isNotEmpty();
         assertThat(collector.path(collector.await(each -> isOf(each, "sampled"))))
-                .startsWith(spare + " RegisterPeer");
+                .startsWith(SPARE + " RegisterPeer");
     }
 
     private static void restart(String config) throws Exception {
-        quorum.kill(spare);
-        Files.writeString(quorum.member(spare).config(), config);
-        quorum.start(spare);
-        quorum.awaitReady(spare);
+        quorum.takeDown(SPARE);
+        Files.writeString(quorum.member(SPARE).config(), config);
+        quorum.startProcess(SPARE);
+        quorum.awaitReady(SPARE);
     }
 
-    private static List<String> classesOfOpenTelemetry() throws IOException {
-        Process jcmd = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
-                        Long.toString(quorum.process(spare).pid()),
-                        "VM.class_hierarchy")
-                .redirectErrorStream(true)
-                .start();
-        List<String> classes = jcmd.inputReader(StandardCharsets.UTF_8).lines().toList();
+    private static List<String> classesOfOpenTelemetry() throws IOException, InterruptedException {
+        Tool jcmd = Tool.run(
+                Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
+                Long.toString(quorum.process(SPARE).pid()),
+                "VM.class_hierarchy");
+        List<String> classes = jcmd.output().lines().toList();
         assertThat(classes).anyMatch(line -> line.contains("RegistryNode"));
         return classes.stream()
                 .filter(line -> line.contains("-io.opentelemetry."))

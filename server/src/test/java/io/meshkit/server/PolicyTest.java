@@ -4,42 +4,33 @@ import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.server.process.Rest;
+import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** Policies, approvals and quotas of real processes, at every node, over REST. */
-class PolicyIT {
-    @TempDir
-    static Path directory;
+/** Policies, approvals and quotas of a quorum, at every node, over REST. */
+class PolicyTest {
 
-    private static TestQuorum quorum;
     private static Rest first;
     private static Rest second;
 
     @BeforeAll
-    static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 3, Map.of());
+    static void start(@SharedQuorum(nodes = 3) TestQuorum quorum) throws Exception {
         first = new Rest(quorum, "node-1");
         second = new Rest(quorum, "node-2");
     }
 
     @AfterAll
-    static void stop() throws Exception {
+    static void stop() {
         for (Rest rest : new Rest[] {first, second}) {
             if (rest != null) {
                 rest.close();
             }
-        }
-        if (quorum != null) {
-            quorum.close();
         }
     }
 

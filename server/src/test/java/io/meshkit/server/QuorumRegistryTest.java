@@ -3,25 +3,22 @@ package io.meshkit.server;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Map;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The contract, kept by a quorum of real processes. */
-class QuorumRegistryIT extends RegistryContract {
+/** The contract, kept by a quorum of three nodes. */
+class QuorumRegistryTest extends RegistryContract {
     @TempDir
     static Path directory;
 
-    private static TestQuorum quorum;
     private static ClientContext context;
 
     @BeforeAll
-    static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 3, Map.of());
+    static void start(@SharedQuorum(nodes = 3) TestQuorum quorum) throws Exception {
         context = new ClientContext(
                 "contract",
                 quorum.files().clusterId().toString(),
@@ -32,13 +29,6 @@ class QuorumRegistryIT extends RegistryContract {
                 null,
                 null,
                 Files.writeString(directory.resolve("admin.token"), QuorumFiles.ADMIN_TOKEN));
-    }
-
-    @AfterAll
-    static void stop() throws Exception {
-        if (quorum != null) {
-            quorum.close();
-        }
     }
 
     @Override

@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node: what it counts, what it refuses, what it does not let into its configuration. */
-class TransportPolicyIT {
+class TransportPolicyTest {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     @TempDir
@@ -41,7 +41,7 @@ class TransportPolicyIT {
 
     @BeforeAll
     static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 1, Map.of());
+        quorum = TestQuorum.inJvm(directory, 1, Map.of());
         rest = new Rest(quorum, "node-1");
     }
 

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
-class NodeProbesIT {
+class NodeProbesTest {
     @TempDir
     Path directory;
 

@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(120)
 @ParameterizedClass(name = "delta: {0}")
 @ValueSource(booleans = {false, true})
-class XdsIT {
+@Order(40)
+class XdsTest {
     private static final MutationOptions NONE = MutationOptions.getDefaultInstance();
 
     @Parameter

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The CA and the certificates of the members change under a quorum that runs. */
-class CertificateRotationIT {
+class CertificateRotationTest {
     private static final String CONTROL = "/omnirelay/control/tls";
 
     @TempDir
@@ -46,7 +46,7 @@ class CertificateRotationIT {
     @Test
     void members_getANewAuthority_withoutARestartOfTheOthers() throws Exception {
         CertificateAuthority next = CertificateAuthority.create("next members", Duration.ofDays(1));
-        try (TestQuorum quorum = TestQuorum.start(directory, 3, Map.of())) {
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 3, Map.of("raft", QuorumFiles.STEADY_LEADER))) {
             QuorumFiles files = quorum.files();
             CertificateAuthority old = files.raftCa();
             String both = old.root().certificatePem() + next.root().certificatePem();
@@ -67,8 +67,8 @@ class CertificateRotationIT {
                     .filter(node -> !node.equals(leader))
                     .findFirst()
                     .orElseThrow();
-            quorum.kill(restarted);
-            quorum.start(restarted);
+            quorum.stop(restarted);
+            quorum.startInJvm(restarted);
             quorum.awaitReady(restarted);
             register(quorum, restarted, "gw-1");
 
@@ -87,7 +87,7 @@ class CertificateRotationIT {
 
     @Test
     void clients_badFiles_areRefusedAndTheOldStay_onlyForAdministrators() throws Exception {
-        try (TestQuorum quorum = TestQuorum.start(directory, 1, Map.of())) {
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 1, Map.of())) {
             Path key = quorum.member("node-1").directory().resolve("tls").resolve("server.key");
             String good = Files.readString(key);
             Files.writeString(

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
+import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
@@ -16,11 +17,9 @@ import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.time.Duration;
-import java.util.Map;
 import java.util.zip.GZIPOutputStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -31,35 +30,28 @@ import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** What is tried against a real node from outside; what other tests try is in docs/security.md, "Attacks". */
-class AttackIT {
+class AttackTest {
     private static final char[] NO_PASSWORD = {};
     private static final String ACCEPTED = "accepted";
     private static final String REFUSED = "refused";
-
-    @TempDir
-    static Path directory;
 
     private static TestQuorum quorum;
     private static QuorumFiles.Member node;
     private static Rest rest;
 
     @BeforeAll
-    static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 1, Map.of());
+    static void start(@SharedQuorum(nodes = 1) TestQuorum shared) throws Exception {
+        quorum = shared;
         node = quorum.member("node-1");
         rest = new Rest(quorum, "node-1");
     }
 
     @AfterAll
-    static void stop() throws Exception {
+    static void stop() {
         if (rest != null) {
             rest.close();
-        }
-        if (quorum != null) {
-            quorum.close();
         }
     }
 

@@ -13,38 +13,31 @@ import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
 import io.grpc.stub.StreamObserver;
 import io.meshkit.server.process.Rest;
+import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
 import java.net.http.HttpResponse;
-import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** One node, asked by a REST client that knows nothing of ours. */
-class RestIT {
-    @TempDir
-    static Path directory;
+class RestTest {
 
     private static TestQuorum quorum;
     private static Rest rest;
 
     @BeforeAll
-    static void start() throws Exception {
-        quorum = TestQuorum.start(directory, 1, Map.of());
+    static void start(@SharedQuorum(nodes = 1) TestQuorum shared) throws Exception {
+        quorum = shared;
         rest = new Rest(quorum, "node-1");
     }
 
     @AfterAll
-    static void stop() throws Exception {
+    static void stop() {
         if (rest != null) {
             rest.close();
-        }
-        if (quorum != null) {
-            quorum.close();
         }
     }
 
