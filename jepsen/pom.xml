@@ -13,6 +13,11 @@
   <artifactId>meshkit-jepsen</artifactId>
   <name>MeshKit Jepsen-style checks</name>
 
+  <properties>
+    <!-- The simulation keeps one core busy while the quorums in the test JVM wait. -->
+    <test.parallelism>2</test.parallelism>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>
