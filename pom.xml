@@ -783,6 +783,9 @@
             <id>default-testCompile</id>
             <configuration>
               <proc>none</proc>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:-cast,-try</arg>
+              </compilerArgs>
             </configuration>
           </execution>
         </executions>

@@ -7,6 +7,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Order;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * The arrows between the modules, checked on the compiled classes of all of them.
  * It lives here because only this module has every other one on its class path.
  */
+@Order(1)
 class ArchitectureTest {
 
     /** Everything of ours; {@code omnirelay..} holds classes generated without a Java package of their own. */

@@ -187,18 +187,18 @@ class BackupTest {
     /** Every kind, each in every state that it can be in. */
     private void fill() {
         for (ClusterState state : ClusterState.values()) {
-            if (state.ordinal() == 0 || state == ClusterState.UNRECOGNIZED) {
+            if (state == ClusterState.UNRECOGNIZED || state.getNumber() == 0) {
                 continue;
             }
-            String id = "c-" + state.ordinal();
+            String id = "c-" + state.getNumber();
             Cluster.Builder cluster = Cluster.newBuilder()
                     .setId(id)
                     .setMeta(meta())
                     .setRegion("r" + words(2))
                     .addOwners("o" + words(2))
-                    .setPriority(state.ordinal());
-            if (state.ordinal() > 1) {
-                cluster.addDependencies("c-" + (state.ordinal() - 1));
+                    .setPriority(state.getNumber());
+            if (state.getNumber() > 1) {
+                cluster.addDependencies("c-" + (state.getNumber() - 1));
             }
             if (state == ClusterState.CLUSTER_STATE_ACTIVE) {
                 cluster.setState(state);

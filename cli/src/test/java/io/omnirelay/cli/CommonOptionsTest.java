@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Order;
 import io.meshkit.v1.CanIResponse;
 import io.omnirelay.cli.EveryCommand.Sample;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What every command makes of the options that all have: told by what a wrong value of it does. */
+@Order(1)
 class CommonOptionsTest {
     private static final Map<String, String> WRONG = new LinkedHashMap<>(Map.of(
             "--context", "/no/such/quorum",

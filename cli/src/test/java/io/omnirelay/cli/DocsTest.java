@@ -24,6 +24,7 @@ import picocli.CommandLine.ParameterException;
 /** Links of the docs lead somewhere, and their commands are ones that can be typed. */
 class DocsTest {
     private static final Path ROOT = Path.of("..");
+    private static final CommandLine PROGRAM = Main.wholeCommandLine(Streams.ofProcess());
     private static final Pattern LINK = Pattern.compile("\\]\\(([^)\\s]+)\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ +(.+)$");
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```sh\\n(.*?)^```");
@@ -88,7 +89,6 @@ class DocsTest {
     @MethodSource("pages")
     void commands_canBeTyped(Path page) throws IOException {
         String text = Files.readString(page);
-        CommandLine program = Main.wholeCommandLine(Streams.ofProcess());
         List<String> wrong = new ArrayList<>();
         Matcher blocks = BLOCK.matcher(text);
         while (blocks.find()) {
@@ -97,7 +97,7 @@ class DocsTest {
                 List<String> words = words(commands.group(1).lines().findFirst().orElse(""));
                 if (!words.isEmpty() && isOfThisProgram(words.get(0))) {
                     try {
-                        var unused = program.parseArgs(words.toArray(String[]::new));
+                        var unused = PROGRAM.parseArgs(words.toArray(String[]::new));
                     } catch (ParameterException e) {
                         wrong.add(String.join(" ", words) + ": " + e.getMessage());
                     }
@@ -107,7 +107,7 @@ class DocsTest {
         INLINE.matcher(withoutBlocks(text))
                 .results()
                 .map(command -> words(command.group(1).replace('\n', ' ')))
-                .filter(words -> isOfThisProgram(words.get(0)) && !isKnown(program, words))
+                .filter(words -> isOfThisProgram(words.get(0)) && !isKnown(words))
                 .forEach(words -> wrong.add(String.join(" ", words)));
         assertThat(wrong).isEmpty();
     }
@@ -129,8 +129,8 @@ class DocsTest {
     }
 
     /** Whether its words name commands: {@code a|b} names two, and the rest may be left to the reader. */
-    private static boolean isKnown(CommandLine program, List<String> words) {
-        CommandLine command = program;
+    private static boolean isKnown(List<String> words) {
+        CommandLine command = PROGRAM;
         for (String word : words) {
             if (command.getSubcommands().isEmpty() || word.startsWith("-") || word.startsWith("…")) {
                 return true;

@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Order;
 import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import io.meshkit.api.ErrorCode;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Order(1)
 class ImportExportTest {
     private static final String MESH = """
             apiVersion: meshkit.io/v1

@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Order;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** Told by what each option of each command changes in the request: an error about that field must name this option. */
+@Order(1)
 class OptionNamesTest {
     /** One of them suits nearly every option. */
     private static final List<String> VALUES =
@@ -54,6 +56,7 @@ class OptionNamesTest {
             // Several may set one field, as --limit the size of a page: then each of them is right.
             Map<String, Set<String>> setBy = new TreeMap<>();
             Set<String> untried = new TreeSet<>();
+            Message usual = request(sample.with());
             for (OptionSpec option : sample.spec().options()) {
                 boolean apart = CommonOptions.isCommon(option)
                         || option.arity().max() == 0
@@ -65,7 +68,7 @@ class OptionNamesTest {
                     untried.add(option.longestName());
                     continue;
                 }
-                changed(sample, option)
+                changed(sample, usual, option)
                         .forEach(field -> setBy.computeIfAbsent(field, any -> new TreeSet<>())
                                 .add(option.longestName()));
             }
@@ -81,11 +84,13 @@ class OptionNamesTest {
         assertThat(found).isGreaterThan(100);
     }
 
-    private List<String> changed(Sample sample, OptionSpec option) {
-        Message usual = request(sample.with());
+    private List<String> changed(Sample sample, Message usual, OptionSpec option) {
+        if (usual == null) {
+            return List.of();
+        }
         for (String value : VALUES) {
             Message other = request(sample.with(option.longestName(), value));
-            if (usual != null && other != null && usual.getClass() == other.getClass()) {
+            if (other != null && usual.getClass() == other.getClass()) {
                 List<String> fields = new ArrayList<>();
                 compare(usual, other, "", fields);
                 fields.removeIf(field -> field.equals("options.requestId")

@@ -144,6 +144,7 @@ class DnsIT {
     }
 
     @Test
+    @SuppressWarnings("BanJNDI") // The JDK's DNS client, which asks only the node of this test.
     void resolverOfTheJdk_getsItsAnswers_alsoAfterMalformedQueries() throws Exception {
         Random random = new Random(29);
         try (DatagramSocket socket = new DatagramSocket()) {

@@ -275,7 +275,7 @@ class VerbAccessIT {
         Context before = context.attach();
         try {
             if (verb.getType() == MethodType.SERVER_STREAMING) {
-                ClientCalls.blockingServerStreamingCall(with, verb, options, request)
+                var unused = ClientCalls.blockingServerStreamingCall(with, verb, options, request)
                         .hasNext();
             } else {
                 ClientCalls.blockingUnaryCall(with, verb, options, request);
