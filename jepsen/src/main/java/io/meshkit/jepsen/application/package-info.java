@@ -3,7 +3,7 @@
  * members are replaced in an orderly way. The runner starts it in separate processes, also with the SDK of an earlier
  * version.
  *
- * <p>Invariant: it uses only API that the released SDK has.
+ * <p>Invariant: it uses only API that the SDK of the last release has (docs/compatibility.md).
  */
 @NullMarked
 package io.meshkit.jepsen.application;
