@@ -16,6 +16,7 @@ final class Recorder {
         for (Surface surface : Surface.values()) {
             Files.write(directory.resolve(surface.file()), surface.now());
         }
+        FeatureLevels.now().write(directory);
         // Some come with what a node has met; every node has the others.
         Set<String> common = MetricSurface.running(Files.readString(Path.of(args[1])));
         for (String other : Arrays.asList(args).subList(2, args.length)) {

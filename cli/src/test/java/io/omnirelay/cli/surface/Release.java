@@ -40,6 +40,10 @@ record Release(Path directory) {
         return Files.readAllLines(directory.resolve(file));
     }
 
+    FeatureLevels featureLevels() throws IOException {
+        return FeatureLevels.read(directory);
+    }
+
     /**
      * What is gone or changed since then and not accepted, told to whoever did it; empty: nothing.
      *

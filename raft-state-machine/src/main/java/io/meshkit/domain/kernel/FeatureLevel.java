@@ -26,7 +26,10 @@ public final class FeatureLevel {
     /** Shards have holders, and go to no peer that has left. */
     public static final int OWNERSHIP = 2;
 
-    /** The highest level that this version supports. */
+    /**
+     * The highest level that this version supports. Level 2 was released with 0.2.0 and must not change: the next
+     * addition raises this to 3.
+     */
     public static final int NEWEST = 2;
 
     private FeatureLevel() {}
