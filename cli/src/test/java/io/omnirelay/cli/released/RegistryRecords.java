@@ -3,8 +3,14 @@ package io.omnirelay.cli.released;
 import static java.util.Map.entry;
 
 import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.Experiment;
+import io.meshkit.v1.ExperimentServiceGrpc;
+import io.meshkit.v1.GetExperimentRequest;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.ListActionPoliciesRequest;
@@ -17,11 +23,18 @@ import io.meshkit.v1.ListJoinTokensRequest;
 import io.meshkit.v1.ListLeadershipsRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListQuotasRequest;
+import io.meshkit.v1.ListRebalancePlansRequest;
+import io.meshkit.v1.ListRebalancePoliciesRequest;
 import io.meshkit.v1.ListRolesRequest;
+import io.meshkit.v1.ListServicesRequest;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListTokensRequest;
+import io.meshkit.v1.ListWorkersRequest;
+import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Replication;
 import io.meshkit.v1.WorkloadCertificate;
 import java.util.HashSet;
 import java.util.List;
@@ -43,7 +56,7 @@ final class RegistryRecords {
             entry("leadership", RegistryRecords::leaderships),
             entry("role", client -> client.access().roles(ListRolesRequest.getDefaultInstance())),
             entry("binding", client -> client.access().bindings(ListBindingsRequest.getDefaultInstance())),
-            entry("token", client -> client.access().tokens(ListTokensRequest.getDefaultInstance())),
+            entry("token", RegistryRecords::tokens),
             entry("join_token", client -> client.bootstrap().tokens(ListJoinTokensRequest.getDefaultInstance())),
             entry("certificate", RegistryRecords::certificates),
             entry("issuing_policy", client -> client.bootstrap().policies()),
@@ -52,7 +65,15 @@ final class RegistryRecords {
                     "action_policy",
                     client -> client.policies().policies(ListActionPoliciesRequest.getDefaultInstance())),
             entry("approval", client -> client.policies().approvals(ListApprovalsRequest.getDefaultInstance())),
-            entry("namespace_quota", client -> client.quotas().quotas(ListQuotasRequest.getDefaultInstance())));
+            entry("namespace_quota", client -> client.quotas().quotas(ListQuotasRequest.getDefaultInstance())),
+            entry("worker", client -> client.workers().list(ListWorkersRequest.getDefaultInstance())),
+            entry(
+                    "rebalance_policy",
+                    client -> client.rebalancing().policies(ListRebalancePoliciesRequest.getDefaultInstance())),
+            entry("rebalance_plan", RegistryRecords::plans),
+            entry("service", client -> client.services().list(ListServicesRequest.getDefaultInstance())),
+            entry("experiment", RegistryRecords::experiment),
+            entry("replication", RegistryRecords::replication));
 
     /** Has no list of its own: the certificates that it ended are shown with it. */
     private static final String REVOCATION = "revocation";
@@ -97,6 +118,38 @@ final class RegistryRecords {
         return client.bootstrap()
                 .certificates(ListCertificatesRequest.getDefaultInstance())
                 .map(certificate -> certificate.toBuilder().clearRevokedAt().build());
+    }
+
+    /** Without the time of their last use, which is not part of the audit history. */
+    private static Stream<AccessToken> tokens(MeshKitClient client) {
+        return client.access()
+                .tokens(ListTokensRequest.getDefaultInstance())
+                .map(token -> token.toBuilder().clearLastUsedAt().build());
+    }
+
+    private static Stream<RebalancePlan> plans(MeshKitClient client) {
+        return client.rebalancing()
+                .plans(ListRebalancePlansRequest.getDefaultInstance())
+                .map(plan -> client.rebalancing().plan(plan.getId()));
+    }
+
+    private static Stream<Experiment> experiment(MeshKitClient client) {
+        try {
+            return Stream.of(client.call(
+                            ExperimentServiceGrpc.getGetExperimentMethod(), GetExperimentRequest.getDefaultInstance())
+                    .getExperiment());
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+            return Stream.empty();
+        }
+    }
+
+    private static Stream<Replication> replication(MeshKitClient client) {
+        return Stream.of(client.replication().status().getOwn())
+                .filter(RegionState::hasReplication)
+                .map(RegionState::getReplication);
     }
 
     private static Message record(RegistryRecord record) {

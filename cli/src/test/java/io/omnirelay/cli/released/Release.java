@@ -6,6 +6,7 @@ import com.google.protobuf.Value;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -16,23 +17,35 @@ import java.util.stream.Stream;
 record Release(Path directory) {
     private static final Path ALL = Path.of("src/test/resources/released");
 
+    /** The first release had no backups, and its programs need a registry that is otherwise empty. */
+    private static final String FIRST = "1657bbb";
+
+    /** Returns every release, beginning with the first. A release whose recording is incomplete fails its tests. */
     static List<Release> all() throws IOException {
         try (Stream<Path> releases = Files.list(ALL)) {
             return releases.map(Release::new)
-                    .filter(release -> Files.exists(release.archive()))
-                    .sorted((one, other) -> one.directory.compareTo(other.directory))
+                    .sorted(Comparator.comparing((Release release) -> !release.isFirst())
+                            .thenComparing(Release::directory))
                     .toList();
         }
     }
 
-    /** The directories of programs that were written with a release's SDK. */
-    static List<Path> programs() throws IOException {
-        try (Stream<Path> releases = Files.list(ALL)) {
-            return releases.map(release -> release.resolve("programs"))
-                    .filter(Files::isDirectory)
-                    .sorted()
-                    .toList();
-        }
+    boolean isFirst() {
+        return toString().equals(FIRST);
+    }
+
+    /** Returns the directory of the programs that were written with this release's SDK. */
+    Path programs() {
+        return directory.resolve("programs");
+    }
+
+    boolean hasBackups() {
+        return !isFirst();
+    }
+
+    /** Returns the directory of a chain of backups that ends in the state of {@link #export}. */
+    Path backups() {
+        return directory.resolve("backups");
     }
 
     @Override

@@ -72,7 +72,7 @@ class ReleasedDataIT {
                 assertHandedOutIsGood(quorum, client);
                 assertGrantsGoOn(client, history);
                 assertRulesHold(quorum, client);
-                assertTokenOfThen(quorum, client);
+                assertTokenOfThen(release, quorum, client);
             }
 
             quorum.ok("quorum", "upgrade", "finalize", "--yes");
@@ -227,11 +227,14 @@ class ReleasedDataIT {
     }
 
     /** The administrator's is good until it is revoked. */
-    private static void assertTokenOfThen(ReleasedQuorum quorum, MeshKitClient client) {
+    private static void assertTokenOfThen(Release release, ReleasedQuorum quorum, MeshKitClient client) {
+        // Since 0.2.0 the administrator's token and certificate belong to the same principal.
+        String principal =
+                release.isFirst() ? "admin" : "spiffe://" + quorum.context().clusterId() + "/operator/admin";
         ClientContext bearer = quorum.context(quorum.adminToken());
         String token;
         try (MeshKitClient admin = MeshKitClient.open(bearer)) {
-            assertThat(admin.quorum().whoAmI().getPrincipal()).isEqualTo("admin");
+            assertThat(admin.quorum().whoAmI().getPrincipal()).isEqualTo(principal);
             token = admin.quorum().whoAmI().getCredentialId();
         }
         assertThat(client.access().tokens(ListTokensRequest.getDefaultInstance()))

@@ -2,31 +2,52 @@ package io.omnirelay.cli.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnirelay.cli.Cli;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Programs that were written with the SDK of a release say with today's what they said then: compiled anew, and as they
- * were compiled then.
+ * Programs that were written with the SDK of a release print the same with today's SDK, both as they were compiled then
+ * and when they are compiled again. The releases share one quorum and run in order, so their programs use different names.
  */
 @Timeout(600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Execution(ExecutionMode.SAME_THREAD)
 class ReleasedProgramsIT {
-    private static final int BASE_PORT = 21_940;
+    private static final int BASE_PORT = 26_400;
+    private static final int SECOND_BASE_PORT = 26_410;
+
+    private NewQuorum shared;
+
+    @BeforeAll
+    void startQuorum(@TempDir Path state) {
+        shared = new NewQuorum(state);
+        shared.up(BASE_PORT);
+    }
+
+    @AfterAll
+    void stopQuorum() {
+        shared.close();
+    }
 
     static List<Path> programs() throws IOException {
-        return Release.programs();
+        return Release.all().stream().map(Release::programs).toList();
     }
 
     @ParameterizedTest
@@ -34,38 +55,46 @@ class ReleasedProgramsIT {
     void programsOfThen_sayWhatTheySaidThen(Path programs, @TempDir Path scratch) throws Exception {
         OutsideProgram then = new OutsideProgram(programs.resolve("compiled.jar"));
         OutsideProgram anew = OutsideProgram.compile(programs, scratch.resolve("classes"));
-        assertSaid(programs, "compiled then", run(then, programs, scratch.resolve("then")));
+        assertSaid(programs, "compiled then", run(then, programs, shared, scratch));
         if (!anew.isSame(then)) {
-            assertSaid(programs, "compiled anew", run(anew, programs, scratch.resolve("anew")));
-        }
-    }
-
-    private static Map<String, String> run(OutsideProgram program, Path programs, Path directory) throws Exception {
-        Cli cli = new Cli(Files.createDirectories(directory));
-        try {
-            ok(cli, "quorum", "up", "--nodes", "1", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
-            ok(cli, "mesh", "import", programs.resolve("mesh.yaml").toString());
-            String context = directory.resolve("quorum").toString();
-            Map<String, String> said = new LinkedHashMap<>();
-            said.put("Hello", program.run(directory, "demo.Hello", context));
-            try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
-                // Both mostly sleep.
-                Future<String> service = executor.submit(() -> program.run(directory, "demo.Service", context, "5"));
-                said.put("Misc", program.run(directory, "demo.Misc", context));
-                said.put("Service", service.get());
+            // The programs do not expect to find the records that their first run has left.
+            try (NewQuorum second = new NewQuorum(Files.createDirectories(scratch.resolve("anew")))) {
+                second.up(SECOND_BASE_PORT);
+                assertSaid(programs, "compiled anew", run(anew, programs, second, scratch));
             }
-            return said;
-        } finally {
-            cli.run("quorum", "down");
         }
     }
 
-    private static void ok(Cli cli, String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
+    /**
+     * Runs the lines of {@code run.list} in order. A line names a main class and its arguments after the quorum's
+     * directory; programs that are joined by an ampersand run at the same time.
+     *
+     * @return the output of each program, by its name
+     */
+    private static Map<String, String> run(OutsideProgram program, Path programs, NewQuorum quorum, Path scratch)
+            throws Exception {
+        quorum.ok("mesh", "import", programs.resolve("mesh.yaml").toString());
+        Map<String, String> said = new LinkedHashMap<>();
+        for (String line : Files.readAllLines(programs.resolve("run.list"))) {
+            Map<String, Future<String>> running = new LinkedHashMap<>();
+            try (ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
+                for (String command : line.split(" & ", -1)) {
+                    List<String> words = new ArrayList<>(List.of(command.split(" ", -1)));
+                    String name = words.removeFirst();
+                    words.addFirst(quorum.directory().toString());
+                    String[] args = words.toArray(String[]::new);
+                    running.put(name, executor.submit(() -> program.run(scratch, "demo." + name, args)));
+                }
+            }
+            for (Map.Entry<String, Future<String>> each : running.entrySet()) {
+                said.put(each.getKey(), each.getValue().get());
+            }
+        }
+        return said;
     }
 
     private static void assertSaid(Path programs, String how, Map<String, String> said) throws IOException {
+        assertThat(said).as("programs that ran").isNotEmpty();
         for (Map.Entry<String, String> program : said.entrySet()) {
             Sentences then = Sentences.read(programs.resolve(program.getKey() + ".txt"));
             assertThat(then.missingIn(program.getValue()))

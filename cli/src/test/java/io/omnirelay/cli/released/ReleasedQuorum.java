@@ -25,8 +25,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The quorum that a release has left, in a scratch copy. It runs on its own ports, which stand in its Raft configuration:
- * 26440 and on, as nothing else here does.
+ * The quorum that a release has left, in a scratch copy. Its ports are fixed by its Raft configuration, so no other
+ * test may use them: 26440 to 26443 for 1657bbb, and 26540 to 26543 for 1083c181.
  */
 final class ReleasedQuorum implements AutoCloseable {
     /**
@@ -61,7 +61,7 @@ final class ReleasedQuorum implements AutoCloseable {
                     NOTHING_BY_ITSELF,
                     StandardOpenOption.APPEND);
         }
-        if (quorum.certificatesEnd().isBefore(Instant.now().plus(Duration.ofDays(1)))) {
+        if (quorum.hasAgedCertificate()) {
             quorum.renewCertificates();
         }
         return quorum;
@@ -111,19 +111,23 @@ final class ReleasedQuorum implements AutoCloseable {
         return Optional.of(scratch.resolve("handed-out").resolve(name)).filter(Files::exists);
     }
 
-    private Instant certificatesEnd() throws IOException, GeneralSecurityException {
+    /** A node renews its certificate after more than half of its lifetime, and that would change the state. */
+    private boolean hasAgedCertificate() throws IOException, GeneralSecurityException {
         try (Stream<Path> files = Files.walk(directory)) {
-            Instant end = Instant.MAX;
             for (Path file :
                     files.filter(path -> path.toString().endsWith(".pem")).toList()) {
                 try (InputStream pem = new FileInputStream(file.toFile())) {
                     X509Certificate certificate = (X509Certificate)
                             CertificateFactory.getInstance("X.509").generateCertificate(pem);
-                    Instant each = certificate.getNotAfter().toInstant();
-                    end = each.isBefore(end) ? each : end;
+                    Instant start = certificate.getNotBefore().toInstant();
+                    Duration lifetime =
+                            Duration.between(start, certificate.getNotAfter().toInstant());
+                    if (start.plus(lifetime.dividedBy(2)).isBefore(Instant.now())) {
+                        return true;
+                    }
                 }
             }
-            return end;
+            return false;
         }
     }
 
@@ -143,6 +147,12 @@ final class ReleasedQuorum implements AutoCloseable {
             Path own = directory.resolve(node.node()).resolve("tls");
             write(own, "server", clients.issue(CertificateRequest.forServer(node.node(), hosts, spiffeId, VALIDITY)));
             write(own, "raft", members.issue(CertificateRequest.forNode(node.node(), hosts, spiffeId, VALIDITY)));
+            if (Files.exists(own.resolve("link.pem"))) {
+                write(
+                        own,
+                        "link",
+                        clients.issue(CertificateRequest.forClient("link", trustDomain + "/region/link", VALIDITY)));
+            }
         }
     }
 

@@ -1,0 +1,47 @@
+package io.omnirelay.cli.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Today's build restores the backups of a release into a new quorum. The releases take turns on the same ports. */
+@Timeout(600)
+@Execution(ExecutionMode.SAME_THREAD)
+class ReleasedBackupIT {
+    private static final int BASE_PORT = 26_420;
+
+    static List<Release> releases() throws IOException {
+        return Release.all().stream().filter(Release::hasBackups).toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("releases")
+    void restore_chainOfBackups_givesTheRecordedExport(Release release, @TempDir Path scratch) throws Exception {
+        try (Stream<Path> files = Files.list(release.backups())) {
+            assertThat(files.map(file -> file.getFileName().toString()).sorted())
+                    .map(name -> name.substring(name.lastIndexOf('-') + 1))
+                    .containsExactly("full.backup", "more.backup", "more.backup");
+        }
+        try (NewQuorum quorum = new NewQuorum(scratch)) {
+            quorum.ok("mesh", "snapshot", "verify", release.backups().toString());
+            quorum.up(BASE_PORT);
+
+            quorum.ok("mesh", "snapshot", "restore", release.backups().toString(), "--timeout", "60s");
+
+            // The recorded quorum was a region, so its export omits the binding of its link. A restore brings it back.
+            quorum.ok("mesh", "access", "bindings", "revoke", "region.eu", "--yes", "--reason", "test");
+            Json.parse(quorum.ok("mesh", "export", "--json")).assertSaysAll(release.export());
+            quorum.ok("mesh", "audit", "verify");
+        }
+    }
+}
