@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.process.NodeProcess;
+import io.meshkit.process.Omnirelay;
 import io.omnirelay.cli.report.Inbox;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -38,7 +39,7 @@ class ExperimentsIT {
     @TempDir
     static Path directory;
 
-    private static final List<Process> CHILDREN = new ArrayList<>();
+    private static final List<NodeProcess> CHILDREN = new ArrayList<>();
     private static Cli cli;
     private static MeshKitClient client;
 
@@ -51,8 +52,10 @@ class ExperimentsIT {
     }
 
     @AfterEach
-    void endChildren() {
-        CHILDREN.forEach(child -> child.destroyForcibly().onExit().join());
+    void endChildren() throws InterruptedException {
+        for (NodeProcess child : CHILDREN) {
+            child.kill();
+        }
     }
 
     @AfterAll
@@ -99,12 +102,9 @@ class ExperimentsIT {
     }
 
     private static void spawn(String line, String... more) throws IOException {
-        ProcessBuilder child = new ProcessBuilder(System.getProperty("omnirelay.home") + "/bin/omnirelay")
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(new File(path("children.log"))));
-        child.command().addAll(List.of(words(line, more)));
-        child.environment().put("OMNIRELAY_STATE_DIR", directory.toString());
-        CHILDREN.add(child.start());
+        CHILDREN.add(Omnirelay.launcherIn(Path.of(System.getProperty("omnirelay.home")))
+                .withStateIn(directory)
+                .start(directory.resolve("children.log"), words(line, more)));
     }
 
     private static void awaitFault(String node, boolean active) throws InterruptedException {

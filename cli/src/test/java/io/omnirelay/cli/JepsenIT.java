@@ -2,12 +2,12 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.process.Commands;
+import io.meshkit.process.Commands.Outcome;
+import io.meshkit.process.Omnirelay;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -22,62 +22,24 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("core")
 @Isolated("Its checkers need a steady rate of operations.")
 class JepsenIT {
-    private static final Path DISTRIBUTION = Path.of("target/dist").toAbsolutePath();
+    private static final Omnirelay OMNIRELAY = Omnirelay.launcherIn(Path.of("target/dist"));
 
     @TempDir
     Path directory;
 
-    private record Outcome(int exitCode, String output) {}
-
-    private Outcome jepsen(String... arguments) throws Exception {
-        List<String> command =
-                new ArrayList<>(List.of(DISTRIBUTION.resolve("bin/omnirelay").toString(), "jepsen"));
-        command.addAll(List.of(arguments));
-        Path printed = directory.resolve("printed.txt");
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectInput(Path.of("/dev/null").toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(printed.toFile());
-        builder.environment().put("OMNIRELAY_JAVA_HOME", System.getProperty("java.home"));
-        Process process = builder.start();
-        try {
-            assertThat(process.waitFor(9, TimeUnit.MINUTES)).isTrue();
-        } finally {
-            process.destroy(); // It ends what it started.
-        }
-        return new Outcome(process.exitValue(), Files.readString(printed));
-    }
-
-    private static void assumePossible() throws IOException, InterruptedException {
-        for (List<String> needed : List.of(
-                List.of("unshare", "--net", "--mount", "--pid", "--fork", "nft", "list", "tables"),
-                List.of(
-                        "unshare",
-                        "--map-root-user",
-                        "--net",
-                        "--mount",
-                        "--pid",
-                        "--fork",
-                        "nft",
-                        "list",
-                        "tables"))) {
-            try {
-                Process process = new ProcessBuilder(needed)
-                        .redirectErrorStream(true)
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .start();
-                if (process.waitFor() == 0) {
-                    return;
-                }
-            } catch (IOException e) {
-                // There is no unshare.
-            }
-        }
-        String reason = "SKIPPED process smoke: no private namespaces with nftables can be made here"
-                + " (needs root or unprivileged user namespaces, util-linux, nftables)";
-        System.out.println(reason);
-        Assumptions.abort(reason);
+    private static void assumePossible() throws IOException {
+        boolean possible =
+                Commands.attempt(List.of("unshare --net --mount --pid --fork nft list tables".split(" ")), "")
+                                .succeeded()
+                        || Commands.attempt(
+                                        List.of("unshare --map-root-user --net --mount --pid --fork nft list tables"
+                                                .split(" ")),
+                                        "")
+                                .succeeded();
+        Assumptions.assumeTrue(
+                possible,
+                "no private namespaces with nftables can be made here"
+                        + " (needs root or unprivileged user namespaces, util-linux, nftables)");
     }
 
     @Test
@@ -86,7 +48,8 @@ class JepsenIT {
         assumePossible();
         Path out = directory.resolve("run");
 
-        Outcome run = jepsen(
+        Outcome run = OMNIRELAY.attempt(
+                "jepsen",
                 "run",
                 "--workload=register",
                 "--nemesis=partition:leader,kill,pause",
@@ -114,15 +77,19 @@ class JepsenIT {
         assertThat(out.resolve("history.jsonl")).isNotEmptyFile();
         assertThat(out.resolve("junit.xml")).content().contains("failures=\"0\"");
         assertThat(out.resolve("logs/node-1/console.log")).exists();
-        Outcome again = jepsen(
-                "check", "--workload=register", out.resolve("history.jsonl").toString());
+        Outcome again = OMNIRELAY.attempt(
+                "jepsen",
+                "check",
+                "--workload=register",
+                out.resolve("history.jsonl").toString());
         assertThat(again.exitCode()).as(again.output()).isZero();
     }
 
     @Test
     @Timeout(60)
     void badInput_isRefusedBeforeAnythingStarts() throws Exception {
-        Outcome refused = jepsen("run", "--nemesis=partition:leadr", "--out=" + directory.resolve("run"));
+        Outcome refused =
+                OMNIRELAY.attempt("jepsen", "run", "--nemesis=partition:leadr", "--out=" + directory.resolve("run"));
 
         assertThat(refused.exitCode()).isEqualTo(2);
         assertThat(refused.output()).contains("no nemesis 'partition:leadr'").contains("partition:leader");

@@ -1,10 +1,8 @@
 package io.omnirelay.cli.released;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.TestPorts;
 import java.nio.file.Path;
-import java.util.List;
 
 /** An empty quorum of one node of today's build. */
 final class NewQuorum implements AutoCloseable {
@@ -17,8 +15,8 @@ final class NewQuorum implements AutoCloseable {
         this.cli = new Cli(state);
     }
 
-    void up(int basePort) {
-        ok("quorum", "up", "--nodes", "1", "--base-port", Integer.toString(basePort), "--wait", "180");
+    void up() {
+        ok("quorum", "up", "--nodes", "1", "--base-port", Integer.toString(TestPorts.base(1)), "--wait", "180");
     }
 
     Path directory() {
@@ -27,9 +25,7 @@ final class NewQuorum implements AutoCloseable {
 
     /** Runs a command that must succeed, and returns its output. */
     String ok(String... args) {
-        Cli.Result result = cli.run(args);
-        assertThat(result.exitCode()).as("%s: %s", List.of(args), result.err()).isZero();
-        return result.out();
+        return cli.ok(args);
     }
 
     @Override

@@ -1,8 +1,7 @@
 package io.omnirelay.cli.released;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.google.protobuf.Value;
+import io.meshkit.process.Commands;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,11 +57,8 @@ record Release(Path directory) {
     }
 
     /** Not by Java's own zip: it forgets that keys are their owner's alone. */
-    void unpack(Path scratch) throws IOException, InterruptedException {
-        Process tar = new ProcessBuilder("tar", "-xzf", archive().toString(), "-C", scratch.toString())
-                .inheritIO()
-                .start();
-        assertThat(tar.waitFor()).as("exit code of tar -xzf %s", archive()).isZero();
+    void unpack(Path scratch) throws IOException {
+        Commands.run("tar", "-xzf", archive().toString(), "-C", scratch.toString());
     }
 
     /** As {@code quorum hash --json} said it. */

@@ -18,7 +18,6 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Timeout(600)
 @Execution(ExecutionMode.SAME_THREAD)
 class ReleasedBackupIT {
-    private static final int BASE_PORT = 26_420;
 
     static List<Release> releases() throws IOException {
         return Release.all().stream().filter(Release::hasBackups).toList();
@@ -34,7 +33,7 @@ class ReleasedBackupIT {
         }
         try (NewQuorum quorum = new NewQuorum(scratch)) {
             quorum.ok("mesh", "snapshot", "verify", release.backups().toString());
-            quorum.up(BASE_PORT);
+            quorum.up();
 
             quorum.ok("mesh", "snapshot", "restore", release.backups().toString(), "--timeout", "60s");
 

@@ -30,15 +30,13 @@ import org.junit.jupiter.params.provider.MethodSource;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Execution(ExecutionMode.SAME_THREAD)
 class ReleasedProgramsIT {
-    private static final int BASE_PORT = 26_400;
-    private static final int SECOND_BASE_PORT = 26_410;
 
     private NewQuorum shared;
 
     @BeforeAll
     void startQuorum(@TempDir Path state) {
         shared = new NewQuorum(state);
-        shared.up(BASE_PORT);
+        shared.up();
     }
 
     @AfterAll
@@ -59,7 +57,7 @@ class ReleasedProgramsIT {
         if (!anew.isSame(then)) {
             // The programs do not expect to find the records that their first run has left.
             try (NewQuorum second = new NewQuorum(Files.createDirectories(scratch.resolve("anew")))) {
-                second.up(SECOND_BASE_PORT);
+                second.up();
                 assertSaid(programs, "compiled anew", run(anew, programs, second, scratch));
             }
         }
