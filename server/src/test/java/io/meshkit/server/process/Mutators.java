@@ -24,6 +24,9 @@ public final class Mutators {
     /** Clients slow down this far beyond the count that the test last waited for, to leave CPU time to starting nodes. */
     private static final long FULL_SPEED_MARGIN = 100;
 
+    private static final long SLOW_PAUSE_MS = 250;
+    private static final long RETRY_PAUSE_MS = 50;
+
     private final TestQuorum quorum;
     private final AtomicLong ids = new AtomicLong();
     private final AtomicLong acknowledged = new AtomicLong();
@@ -91,18 +94,18 @@ public final class Mutators {
                     .setPeer(Peer.newBuilder().setId(id).setRole("worker"))
                     .build();
             while (!tried(request, turn++)) {
-                pause();
+                pause(RETRY_PAUSE_MS);
             }
             if (acknowledged.get() > awaited + FULL_SPEED_MARGIN) {
-                pause();
+                pause(SLOW_PAUSE_MS);
             }
         }
     }
 
     /** Leaves the processor to the servers that are starting. */
-    private static void pause() {
+    private static void pause(long ms) {
         try {
-            Thread.sleep(50);
+            Thread.sleep(ms);
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         }

@@ -25,6 +25,9 @@ final class RecordingSink implements Sink {
     volatile RegistryException failure;
     volatile RegistryException revoked;
 
+    /** Wakes the pump, as a transport does when it accepts messages again. */
+    volatile Runnable onReady = () -> {};
+
     @Override
     public boolean isReady() {
         return ready && received().size() < limit;

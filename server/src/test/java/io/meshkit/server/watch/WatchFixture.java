@@ -111,7 +111,7 @@ final class WatchFixture implements AutoCloseable {
                 () -> 0,
                 System.nanoTime());
         watcher.open(begun.opened());
-        hub.add(watcher);
+        sink.onReady = hub.add(watcher)::signal;
         return sink;
     }
 

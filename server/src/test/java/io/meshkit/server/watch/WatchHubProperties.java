@@ -145,6 +145,7 @@ class WatchHubProperties {
             }
             for (Followed one : all) {
                 one.sink.ready = true;
+                one.sink.onReady.run();
                 WatchFixture.await(() -> one.sink.reached() >= node.revision());
                 assertThat(one.sink.failure).isNull();
             }
