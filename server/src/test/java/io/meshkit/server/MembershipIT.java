@@ -6,6 +6,7 @@ import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.server.members.MemberReturn;
 import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
@@ -116,11 +117,15 @@ class MembershipIT {
             // Its disk is new, and somebody starts it as one who joins: the others know better.
             QuorumFiles.Member lost = quorum.member(others.get(0));
             DurableFiles.deleteTree(lost.directory().resolve("data"));
-            quorum.startProcess(others.get(0), "--set", "node.initial-state=join");
-            quorum.awaitReady(others.get(0));
-            assertThat(quorum.process(others.get(0)).output()).contains("has lost what it promised");
+            try (CapturedLog log = new CapturedLog(MemberReturn.class)) {
+                quorum.startInJvm(others.get(0), "node.initial-state=join");
+                quorum.awaitReady(others.get(0));
+                assertThat(log.messages())
+                        .filteredOn(message -> message.contains(lost.directory().toString()))
+                        .anyMatch(message -> message.contains("has lost what it promised"));
+            }
             awaitVoters(3);
-            quorum.kill(others.get(0));
+            quorum.stop(others.get(0));
 
             // The dead one can go: the two that are left are a majority.
             remove(others.get(0));
