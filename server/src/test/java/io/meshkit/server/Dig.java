@@ -2,7 +2,7 @@ package io.meshkit.server;
 
 import static org.junit.jupiter.api.Assumptions.abort;
 
-import io.meshkit.server.process.Tool;
+import io.meshkit.process.Commands;
 import java.io.IOException;
 import java.util.List;
 
@@ -10,10 +10,9 @@ import java.util.List;
 record Dig(int port) {
     /** Its output, with single blanks. */
     String ask(String arguments) throws IOException, InterruptedException {
-        Tool dig;
-        try {
-            dig = Tool.run(("dig -r @127.0.0.1 +time=20 -p " + port + " " + arguments).split(" "));
-        } catch (IOException e) {
+        Commands.Outcome dig =
+                Commands.attempt(List.of(("dig -r @127.0.0.1 +time=20 -p " + port + " " + arguments).split(" ")), "");
+        if (dig.output().startsWith("Cannot run program")) {
             return abort("dig is not installed (Debian: bind9-dnsutils)");
         }
         return dig.output().replaceAll("[ \t]+", " ");

@@ -2,11 +2,11 @@ package io.meshkit.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.process.Commands;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
-import io.meshkit.server.process.Tool;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -169,7 +169,6 @@ class LostDataIT {
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {
         Files.createDirectories(to);
-        Tool copy = Tool.run("cp", "-a", from + "/.", to.toString());
-        assertThat(copy.exitCode()).as(copy.output()).isZero();
+        Commands.run("cp", "-a", from + "/.", to.toString());
     }
 }

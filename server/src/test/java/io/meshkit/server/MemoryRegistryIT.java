@@ -17,7 +17,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
@@ -45,12 +44,10 @@ class MemoryRegistryIT extends RegistryContract {
 
     /** Neither Raft nor a store on the disk is there to be loaded. */
     private static Process start(Path files) throws IOException {
-        List<String> command =
-                new ArrayList<>(TestJvm.command(entry -> !entry.contains("ratis") && !entry.contains("rocksdbjni")));
-        command.addAll(List.of(
-                MemoryServer.class.getName(),
-                files.toString(),
-                directory.resolve("cache").toString()));
+        List<String> command = TestJvm.command(
+                entry -> !entry.contains("ratis") && !entry.contains("rocksdbjni"),
+                MemoryServer.class,
+                List.of(files.toString(), directory.resolve("cache").toString()));
         Path log = Files.createDirectories(Path.of("target", "test-logs")).resolve("memory-server.log");
         // The protocol under test uses standard input and output, which NodeProcess does not offer.
         return new ProcessBuilder(command)

@@ -1,6 +1,7 @@
 package io.meshkit.server.process;
 
 import io.meshkit.process.NodeProcess;
+import io.meshkit.server.RegistryServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,9 +31,9 @@ public final class ServerProcess implements TestNode {
     public static ServerProcess start(Map<String, String> environment, Path config, String... arguments)
             throws IOException {
         Path output = Files.createTempFile(config.toAbsolutePath().getParent(), "output-", ".txt");
-        List<String> command = new ArrayList<>(TestJvm.command(entry -> true));
-        command.addAll(List.of("io.meshkit.server.RegistryServer", "--config", config.toString()));
-        command.addAll(List.of(arguments));
+        List<String> words = new ArrayList<>(List.of("--config", config.toString()));
+        words.addAll(List.of(arguments));
+        List<String> command = TestJvm.command(entry -> true, RegistryServer.class, words);
         return new ServerProcess(
                 NodeProcess.start(new NodeProcess.Spec(command, Path.of("").toAbsolutePath(), output, environment)),
                 output);

@@ -1,7 +1,7 @@
 package io.meshkit.server.process;
 
+import io.meshkit.process.Jvm;
 import java.io.File;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -12,23 +12,20 @@ public final class TestJvm {
     private TestJvm() {}
 
     /**
-     * Returns the command up to the main class.
+     * Returns the command that runs a main class.
      *
      * @param included selects from the class path of the tests; the test classes themselves are always left out
      */
-    public static List<String> command(Predicate<String> included) {
+    public static List<String> command(Predicate<String> included, Class<?> main, List<String> arguments) {
         String whole = System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
         String classPath = Stream.of(whole.split(File.pathSeparator))
                 .filter(entry -> !entry.endsWith("test-classes"))
                 .filter(included)
                 .collect(Collectors.joining(File.pathSeparator));
-        return List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        List<String> flags = List.of(
                 "-Xms128m",
                 "-Xmx256m",
                 "-Xmn64m",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
                 "-XX:CompileThresholdScaling=3",
                 // Large pages exist only on Linux.
                 "-XX:+IgnoreUnrecognizedVMOptions",
@@ -37,10 +34,7 @@ public final class TestJvm {
                 // The JVM of the tests verifies the same classes.
                 "-XX:+UnlockDiagnosticVMOptions",
                 "-XX:-BytecodeVerificationRemote",
-                "-Dio.netty.jfr.enabled=false",
-                "--enable-native-access=ALL-UNNAMED",
-                "--sun-misc-unsafe-memory-access=allow",
-                "-cp",
-                classPath);
+                "-Dio.netty.jfr.enabled=false");
+        return Jvm.command(flags, classPath, main.getName(), arguments);
     }
 }

@@ -9,10 +9,10 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.client.opentelemetry.OpenTelemetryObserver;
+import io.meshkit.process.Commands;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
-import io.meshkit.server.process.Tool;
 import io.meshkit.server.tracing.Collector.Received;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
@@ -305,11 +305,11 @@ class TracingIT {
     }
 
     private static List<String> classesOfOpenTelemetry() throws IOException, InterruptedException {
-        Tool jcmd = Tool.run(
+        String jcmd = Commands.run(
                 Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                 Long.toString(quorum.process(SPARE).pid()),
                 "VM.class_hierarchy");
-        List<String> classes = jcmd.output().lines().toList();
+        List<String> classes = jcmd.lines().toList();
         assertThat(classes).anyMatch(line -> line.contains("RegistryNode"));
         return classes.stream()
                 .filter(line -> line.contains("-io.opentelemetry."))
