@@ -13,14 +13,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * The process smoke: a quorum of real processes whose leader is cut off, of which one is killed and one paused, under
  * load, judged. It needs namespaces and a packet filter, and says so where it is skipped.
  */
 @Tag("core")
-@Isolated("Its checkers need a steady rate of operations.")
 class JepsenIT {
     private static final Omnirelay OMNIRELAY = Omnirelay.launcherIn(Path.of("target/dist"));
 

@@ -47,7 +47,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,7 +112,6 @@ class RegistryServerIT {
     }
 
     @Test
-    @Tag("core")
     @Order(1)
     void leaderKilledAmidMutations_eachAcknowledgedOne_isThereOnce() throws Exception {
         mutators.start(8);
