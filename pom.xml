@@ -69,7 +69,8 @@
     <!-- Tests: heap of one fork, and a hook for extra JVM flags (-Dtest.jvm.args=...). A test JVM lives for a minute or
          two: the quick compiler alone, the plainest collector and, on Linux, large pages cost it the least processor time. -->
     <test.heap>1g</test.heap>
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
+    <test.gc>-XX:+UseSerialGC</test.gc>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m ${test.gc} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
     <!-- On two cores the common pool has one thread, which a blocked test would keep from all other tests. -->
     <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.pool>
     <test.jvm.args/>

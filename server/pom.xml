@@ -13,6 +13,12 @@
   <artifactId>meshkit-server</artifactId>
   <name>MeshKit Registry server</name>
 
+  <properties>
+    <!-- Several quorums live in the test JVM. A full collection would stop them all for longer than an election timeout. -->
+    <test.heap>2g</test.heap>
+    <test.gc>-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -Xms1g</test.gc>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>
