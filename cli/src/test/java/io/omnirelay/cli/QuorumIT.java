@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The commands on a quorum of real processes, which it makes, starts and stops. */
 @Timeout(600)
-@Order(2)
+@Order(1)
 class QuorumIT {
     private static final Path SAMPLE = Path.of("../samples/lakehouse-mesh.yaml");
     private static final String PEER = "eu-central-1-gateway-001";
