@@ -22,6 +22,11 @@
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-process</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.meshkit</groupId>
       <artifactId>meshkit-api</artifactId>
     </dependency>
     <dependency>

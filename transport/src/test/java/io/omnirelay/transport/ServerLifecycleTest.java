@@ -39,10 +39,8 @@ class ServerLifecycleTest {
     @Test
     void start_portTaken_namesItAndLeavesNothing() throws Exception {
         try (LibraryFixture library = new LibraryFixture();
-                ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"));
-                ServerSocket free = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
-            int freePort = free.getLocalPort();
-            free.close();
+                ServerSocket taken = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            int freePort = UnusedPort.find();
             int takenPort = taken.getLocalPort();
 
             assertThatThrownBy(() -> library.builder(TransportLimits.defaults())

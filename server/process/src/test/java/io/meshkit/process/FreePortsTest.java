@@ -15,8 +15,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
-/** The ranges lie below those of the other modules' tests, which may run at the same time. */
+/**
+ * The ranges lie below those of the other modules' tests, which may run at the same time. The class runs alone, because a
+ * process that another test starts holds this JVM's closed sockets for a moment.
+ */
+@Isolated
 class FreePortsTest {
     private static final int NEVER_USED_UP = 3_000;
     private static final int USED_UP = 5_000;

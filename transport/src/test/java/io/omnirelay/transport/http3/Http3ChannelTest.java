@@ -16,6 +16,7 @@ import io.omnirelay.test.v1.SimpleResponse;
 import io.omnirelay.transport.Await;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.UnusedPort;
 import io.omnirelay.transport.client.http3.Http3Channel;
 import io.omnirelay.transport.grpc.InteropFixture;
 import java.net.DatagramSocket;
@@ -74,10 +75,7 @@ class Http3ChannelTest {
 
     @Test
     void portClosed_failsAtOnce_waitForReadyUntilItOpens() throws Exception {
-        int port;
-        try (DatagramSocket free = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
-            port = free.getLocalPort();
-        }
+        int port = UnusedPort.find();
         // Whoever waited for the timeout would find its deadline over.
         Http3Channel channel = to(port).connectTimeout(Duration.ofMinutes(2)).build();
         assertThatThrownBy(() -> stub(channel).emptyCall(EMPTY))
