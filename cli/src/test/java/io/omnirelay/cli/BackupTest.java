@@ -369,6 +369,22 @@ class BackupTest {
         }
     }
 
+    /** Each of these has overflowed the stack of a regular expression, or kept one busy for minutes. */
+    @ParameterizedTest
+    @ValueSource(strings = {"MIIDxTCC", "a b", "a:b,", "1", "1:2"})
+    void longValue_isPrintedAndExported(String unit) {
+        String value = unit.repeat(200_000 / unit.length()) + "x";
+        Cli cli = first.cli(directory);
+
+        assertThat(cli.ok("mesh", "config", "patch", "app", "--patch", "{\"v\": \"" + value + "\"}"))
+                .contains("changed");
+
+        assertThat(cli.ok("mesh", "config", "get", "app")).contains(value);
+        second.cli(directory)
+                .ok("mesh", "import", export(first, "yaml", "long.yaml").toString());
+        assertThat(second.cli(directory).ok("mesh", "config", "get", "app")).contains(value);
+    }
+
     @Test
     void exportWithoutItsEnd_isNoBackup() throws Exception {
         fill();

@@ -33,7 +33,7 @@ public record CertificateRequest(
         if (validity.isNegative() || validity.isZero()) {
             throw new IllegalArgumentException("validity must be positive: " + validity);
         }
-        if (spiffeId != null && !spiffeId.matches("spiffe://[a-z0-9._-]+(/[A-Za-z0-9._-]+)+")) {
+        if (spiffeId != null && !spiffeId.matches("spiffe://[a-z0-9._-]+(/[A-Za-z0-9._-]+)++")) {
             throw new IllegalArgumentException("not a SPIFFE id: " + spiffeId);
         }
     }

@@ -17,7 +17,7 @@ public enum PlainScalar {
             Pattern.compile("-?(0|[1-9]\\d*)(\\.\\d+)?|-?[1-9](\\.\\d+)?[eE][-+]?[1-9]\\d{0,2}");
     private static final Pattern BOOLEANS = Pattern.compile("true|True|TRUE|false|False|FALSE");
     private static final Pattern OTHER_NUMBERS = Pattern.compile(
-            "[-+]?(\\d[\\d_]*\\.?\\d*|\\.\\d+)|0[oO][0-7]+|0[xX][0-9a-fA-F_]+|0b[01_]+|[-+]?(NaN|Infinity)");
+            "[-+]?(\\d[\\d_]*+\\.?\\d*+|\\.\\d+)|0[oO][0-7]+|0[xX][0-9a-fA-F_]+|0b[01_]+|[-+]?(NaN|Infinity)");
     private static final Resolver YAML_1_1 = new Resolver();
 
     public static PlainScalar of(String text) {

@@ -17,8 +17,9 @@ import org.yaml.snakeyaml.resolver.Resolver;
 
 /** Writes a tree as YAML that every reader understands alike: text that could pass for another type is quoted. */
 final class YamlTree {
+    /** The repetition is possessive, because Java would otherwise use a stack frame for each character. */
     private static final Pattern HARMLESS =
-            Pattern.compile("[A-Za-z0-9/._](?:[A-Za-z0-9/._@()+=$-]|:(?=[^ ])|,(?=[^ ])| (?=[A-Za-z0-9/._@()+=$-]))*");
+            Pattern.compile("[A-Za-z0-9/._](?:[A-Za-z0-9/._@()+=$-]|:(?=[^ ])|,(?=[^ ])| (?=[A-Za-z0-9/._@()+=$-]))*+");
 
     /** Text here, but another type in YAML 1.1 or JSON. */
     private static final Pattern ELSEWHERE_OTHER = Pattern.compile("[yYnN]|[-+]?[\\d.]+[eE][-+]?\\d+");

@@ -16,7 +16,8 @@ public record HostPort(String host, int port, Kind kind) {
     private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9][0-9]|[1-9]?[0-9])";
     private static final Pattern IPV4 = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
     private static final Pattern GROUP = Pattern.compile("[0-9a-f]{1,4}");
-    private static final Pattern NAME = Pattern.compile("([a-z0-9_-]{1,63}\\.)*(?=[0-9_-]*[a-z])[a-z0-9_-]{1,63}\\.?");
+    private static final Pattern NAME =
+            Pattern.compile("([a-z0-9_-]{1,63}\\.(?!$))*+(?=[0-9_-]*[a-z])[a-z0-9_-]{1,63}\\.?");
     private static final int GROUPS = 8;
 
     public enum Kind {

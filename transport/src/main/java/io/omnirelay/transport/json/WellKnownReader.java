@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /** Reads the well-known types. Refusals are IllegalArgumentExceptions that read on after the field's name. */
 public final class WellKnownReader {
     private static final Pattern PART = Pattern.compile("(\\d+)(ms|s|m|h|d)");
-    private static final Pattern PARTS = Pattern.compile("(\\d+(ms|s|m|h|d))+");
+    private static final Pattern PARTS = Pattern.compile("(\\d+(ms|s|m|h|d))++");
 
     private WellKnownReader() {}
 
