@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Order;
@@ -149,8 +150,13 @@ class ArchitectureTest {
             UncheckedIOException.class,
             Serializable.class);
 
+    private static final Pattern GENERATED_FILE = Pattern.compile("/io/meshkit/(internal/)?v1/|/omnirelay/mesh/");
+
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            // No rule is about what generated classes import, and they are most of the bytecode.
+            .withImportOption(location ->
+                    !GENERATED_FILE.matcher(location.asURI().toString()).find())
             .importPackages("io.meshkit", "io.omnirelay", "omnirelay");
 
     static Stream<Layer> layers() {

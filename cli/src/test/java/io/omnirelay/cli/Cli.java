@@ -17,11 +17,15 @@ import java.util.Map;
 
 /** Runs the command in this process, with captured output and an environment of its own. */
 public final class Cli {
-    /** Of nodes that run briefly: the quick compiler alone serves best. The smoke test's have what operators' have. */
-    static final String NODE_OPTIONS = "-XX:+UseSerialGC -XX:TieredStopAtLevel=1";
+    /**
+     * For nodes that run briefly: only the quick compiler, and no compiling ahead by the cache's profile, which takes a third
+     * of their CPU time. The smoke test uses the operators' flags.
+     */
+    static final String NODE_OPTIONS =
+            "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining";
 
     private final Map<String, String> environment = new HashMap<>();
-    private String input = "";
+    private byte[] input = new byte[0];
     private boolean terminal;
 
     public Cli(Path stateDirectory) {
@@ -36,8 +40,14 @@ public final class Cli {
 
     /** As if a person sat there and typed this. */
     Cli typing(String text) {
-        input = text;
+        input = text.getBytes(StandardCharsets.UTF_8);
         terminal = true;
+        return this;
+    }
+
+    /** As if a pipe delivered these bytes. */
+    Cli reading(byte[] bytes) {
+        input = bytes.clone();
         return this;
     }
 
@@ -58,7 +68,7 @@ public final class Cli {
     Result runInto(OutputStream out, String... args) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Streams streams = new Streams(
-                new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)),
+                new ByteArrayInputStream(input),
                 new PrintStream(out, false, StandardCharsets.UTF_8),
                 new PrintStream(err, false, StandardCharsets.UTF_8),
                 terminal,

@@ -15,6 +15,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -22,13 +23,16 @@ import org.junit.jupiter.api.io.TempDir;
 class CommandLineJarIT {
     private static final Pattern CLASS = Pattern.compile("\\[*L?([^;]+);?");
 
-    @TempDir
-    Path directory;
+    private static Path target;
+
+    @BeforeAll
+    static void make(@TempDir Path directory) throws IOException {
+        target = directory.resolve("command-line.jar");
+        CommandLineJar.make(Path.of(System.getProperty("omnirelay.home"), "lib"), target);
+    }
 
     @Test
     void jar_hasEveryClassThatOursNeed() throws Exception {
-        Path target = directory.resolve("command-line.jar");
-        CommandLineJar.make(Path.of(System.getProperty("omnirelay.home"), "lib"), target);
         try (JarFile jar = new JarFile(target.toFile())) {
             Set<String> needed = new TreeSet<>();
             for (JarEntry entry : jar.stream()
@@ -44,8 +48,6 @@ class CommandLineJarIT {
     /** A new picocli that reads annotations elsewhere would lose the time that this saves. */
     @Test
     void jar_hasPicocliReadAnnotationsOnce() throws Exception {
-        Path target = directory.resolve("command-line.jar");
-        CommandLineJar.make(Path.of(System.getProperty("omnirelay.home"), "lib"), target);
         try (JarFile jar = new JarFile(target.toFile())) {
             assertThat(classesIn(jar, jar.getJarEntry("picocli/CommandLine$Model$MethodParam.class")))
                     .contains("io/omnirelay/cli/ParameterAnnotations");
