@@ -369,6 +369,7 @@ tests:
       - {series: 'omnirelay_config_valid{job="meshkit", instance="a"}', values: '0+0x130'}
       - {series: 'omnirelay_tls_problem{job="meshkit", instance="a", endpoint="clients"}', values: '1+0x130'}
       - {series: 'meshkit_access_admin_seconds{job="meshkit", instance="a"}', values: '600000-60x130'}
+      - {series: 'meshkit_restore_in_progress{job="meshkit", instance="a"}', values: '1+0x130'}
       - {series: 'meshkit_access_ending{job="meshkit", instance="a", kind="token"}', values: '2+0x130'}
       - {series: 'omnirelay_policy_violations{job="meshkit", instance="a"}', values: '2+0x130'}
       - {series: 'omnirelay_downgrades_total{job="meshkit", instance="a", reason="quic_blocked"}', values: '0+50x130'}
@@ -390,6 +391,7 @@ tests:
           - {labels: '{alertname="MeshkitPolicyViolated"}', value: 1}
           - {labels: '{alertname="MeshkitQuicBlocked"}', value: 1}
           - {labels: '{alertname="MeshkitRecordsNearLimit"}', value: 1}
+          - {labels: '{alertname="MeshkitRestoreUnfinished"}', value: 1}
           - {labels: '{alertname="MeshkitShardsUnowned"}', value: 1}
 
   - name: a node starts again and again

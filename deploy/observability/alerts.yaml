@@ -182,6 +182,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot use the certificate files for {{ $labels.endpoint }}"
           runbook_url: docs/alerts.md#meshkitcertificatenotused
+      - alert: MeshkitRestoreUnfinished
+        expr: max by (job) (meshkit_restore_in_progress) == 1
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} refuses all calls until its restore is finished; omnirelay quorum status shows the command"
+          runbook_url: docs/alerts.md#meshkitrestoreunfinished
       - alert: MeshkitAdministrationEnds
         expr: min by (job) (meshkit_access_admin_seconds) < 1209600
         for: 1h

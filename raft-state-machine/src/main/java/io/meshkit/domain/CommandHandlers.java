@@ -32,6 +32,7 @@ import io.meshkit.domain.rebalance.RebalancePolicyHandlers;
 import io.meshkit.domain.replication.CopyHandlers;
 import io.meshkit.domain.replication.FailoverHandlers;
 import io.meshkit.domain.replication.RegionHandlers;
+import io.meshkit.domain.restore.RecoverHandler;
 import io.meshkit.domain.restore.RestoreHandler;
 import io.meshkit.domain.services.ServiceHandlers;
 import io.meshkit.domain.shards.ShardHandlers;
@@ -79,6 +80,7 @@ public final class CommandHandlers {
         SystemHandlers.all().forEach(CommandHandlers::add);
         UpkeepHandlers.all().forEach(CommandHandlers::add);
         add(new RestoreHandler());
+        add(new RecoverHandler());
         RegionHandlers.all().forEach(CommandHandlers::add);
         FailoverHandlers.all().forEach(CommandHandlers::add);
         CopyHandlers.all().forEach(CommandHandlers::add);

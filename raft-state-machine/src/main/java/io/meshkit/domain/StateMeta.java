@@ -1,6 +1,7 @@
 package io.meshkit.domain;
 
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
@@ -58,6 +59,11 @@ public final class StateMeta {
     /** The oldest revision whose journal row is kept, ≥ 1. */
     public static long oldestKept(StoreView view) {
         return StateRows.oldestKept(StateRows.read(view));
+    }
+
+    /** The revisions whose audit entries are kept. */
+    public static KeptRevisions keptRevisions(StoreView view) {
+        return KeptRevisions.of(StateRows.read(view));
     }
 
     /** The first revision that a watch can receive, ≥ 1. */

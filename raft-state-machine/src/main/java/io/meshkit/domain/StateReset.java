@@ -69,6 +69,7 @@ public final class StateReset {
                 .setRevision(revision)
                 .setTimeMs(now.getTimeMs())
                 .setLastGrant(now.getLastGrant())
+                .clearJournalGaps()
                 .setChainHash(hash)
                 .setAuditBaseHash(hash)
                 .setAuditOldestRevision(revision + 1)

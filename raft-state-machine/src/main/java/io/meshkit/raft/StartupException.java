@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 public final class StartupException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final String reason;
     private final String hint;
     private final int exitStatus;
 
@@ -19,6 +20,7 @@ public final class StartupException extends Exception {
 
     private StartupException(String message, String hint, int exitStatus, @Nullable Throwable cause) {
         super(message + " (" + hint + ")", cause);
+        this.reason = message;
         this.hint = hint;
         this.exitStatus = exitStatus;
     }
@@ -35,6 +37,11 @@ public final class StartupException extends Exception {
     /** With which the process should end. */
     public int exitStatus() {
         return exitStatus;
+    }
+
+    /** The message without the hint. */
+    public String reason() {
+        return reason;
     }
 
     /** What the operator can do about it. */

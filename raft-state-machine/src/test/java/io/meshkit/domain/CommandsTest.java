@@ -45,6 +45,7 @@ import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.Rebalance;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
+import io.meshkit.v1.RecoverRequest;
 import io.meshkit.v1.ReplicateRequest;
 import io.meshkit.v1.ReplicationProto;
 import io.meshkit.v1.ResignRequest;
@@ -71,6 +72,7 @@ class CommandsTest {
             InstallQuorumKeyRequest.getDescriptor(),
             CompactJournalRequest.getDescriptor(),
             ForgetExpiredRequest.getDescriptor(),
+            RecoverRequest.getDescriptor(),
             RaiseFeatureLevelRequest.getDescriptor(),
             SeedAccessRequest.getDescriptor(),
             RecordDenialsRequest.getDescriptor(),

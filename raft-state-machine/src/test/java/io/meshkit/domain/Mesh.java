@@ -42,6 +42,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The state machines of several regions; a test plays their leaders and the links between them, step by step. */
@@ -56,8 +57,13 @@ final class Mesh {
 
     /** The first is the primary, the others follow it. */
     Mesh(ReplicationScope scope, String... names) {
+        this(scope, Mesh::quorum, names);
+    }
+
+    /** @param quorums gives the registry of each region */
+    Mesh(ReplicationScope scope, Function<String, Registry> quorums, String... names) {
         for (String name : names) {
-            regions.put(name, quorum(name));
+            regions.put(name, quorums.apply(name));
         }
         accept(names[0], start(names[0]).setScope(scope).build());
         for (String name : List.of(names).subList(1, names.length)) {

@@ -2,6 +2,7 @@ package io.omnirelay.pki;
 
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * The authorities that a new quorum is made with, recognized by their names. Whoever asks has verified the certificate:
@@ -25,6 +26,12 @@ public enum QuorumAuthority {
     /** A new authority of that kind. */
     public CertificateAuthority create(String quorumId, Duration validity) {
         return CertificateAuthority.create(prefix + quorumId, validity);
+    }
+
+    /** The id of the quorum, if an authority of that kind has signed the certificate. */
+    public Optional<String> quorumId(X509Certificate certificate) {
+        String issuer = certificate.getIssuerX500Principal().getName();
+        return hasIssued(certificate) ? Optional.of(issuer.substring(("CN=" + prefix).length())) : Optional.empty();
     }
 
     /** Whether one of that kind has signed the certificate. */

@@ -70,7 +70,7 @@ public final class SpiffeIds {
     }
 
     /** The node named in a member's id, or null if the id is not a member's. */
-    static @Nullable String memberOf(String id) {
+    public static @Nullable String memberOf(String id) {
         Matcher matcher = MEMBER.matcher(id);
         return matcher.matches() ? matcher.group(1) : null;
     }

@@ -245,12 +245,12 @@ public final class CommandContext {
 
     /** For restoring a backup. */
     public Restoration restoration() {
-        return new Restoration(overlay, counters);
+        return new Restoration(this);
     }
 
-    /** Begins a new history with this command: see {@link Restoration#leap}. */
-    public void leap(long revision, long madeAtMs) {
-        nextRevision = restoration().leap(revision, madeAtMs);
+    /** Gives the command a later revision, after the state's revision was moved ahead. */
+    void revisionMoved() {
+        nextRevision = counters.revision + 1;
     }
 
     /** Has policies look at the command itself: it changes records without staging each of them. */

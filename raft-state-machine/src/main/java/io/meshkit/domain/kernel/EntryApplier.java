@@ -241,7 +241,8 @@ public final class EntryApplier {
 
     private Decided accept(CommandContext context, Request<?> request, Reply.Accepted accepted) {
         boolean changed = context.makesRevision();
-        replaced |= (counters.restore == null) != (context.counters().restore == null);
+        replaced |=
+                context.overlay().hasCleared() || (counters.restore == null) != (context.counters().restore == null);
         keep(context);
         // The revision in a replicated record's header may be another region's.
         boolean isCurrent = changed || counters.lastModRevision > 0;

@@ -27,10 +27,13 @@ public final class FeatureLevel {
     public static final int OWNERSHIP = 2;
 
     /**
-     * The highest level that this version supports. Level 2 was released with 0.2.0 and must not change: the next
-     * addition raises this to 3.
+     * After a restore, a recovery or a forced promotion, all numbers continue above the {@link FencingFloor}. A restore
+     * waits for the backup's leases, does not undo revocations, and is allowed on a primary region.
      */
-    public static final int NEWEST = 2;
+    public static final int RECOVERY = 3;
+
+    /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
+    public static final int NEWEST = 3;
 
     private FeatureLevel() {}
 

@@ -46,11 +46,26 @@ public final class Journal {
                 .setHash(UnsafeByteOperations.unsafeWrap(hash))
                 .build();
 
-        long revision = entry.getRevision();
-        overlay.put(Tables.JOURNAL, RowKeys.journal(revision), row);
+        put(overlay, counters, entry, row);
+        return entry;
+    }
+
+    /** Writes an entry of a backup as it is, and makes it the newest one. */
+    static void load(Overlay overlay, StateCounters counters, AuditEntry entry) {
+        counters.skipTo(entry.getRevision());
+        counters.revision = entry.getRevision();
+        counters.chainHash = entry.getHash();
+        ByteString content =
+                ByteString.copyFrom(Bytes.of(entry.toBuilder().clearHash().build()));
+        ByteString hash =
+                AuditEntry.newBuilder().setHash(entry.getHash()).build().toByteString();
+        put(overlay, counters, entry, content.concat(hash).toByteArray());
+    }
+
+    private static void put(Overlay overlay, StateCounters counters, AuditEntry entry, byte[] row) {
+        overlay.put(Tables.JOURNAL, RowKeys.journal(entry.getRevision()), row);
         RowKeys.auditIndex(entry).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
         counters.journalBytes += row.length;
-        return entry;
     }
 
     /** The entry's deterministic bytes, and room for its hash. */

@@ -46,8 +46,7 @@ final class JournalCompaction {
         AuditEntry last = removed.getLast();
         counters.journalBytes = Math.max(0, counters.journalBytes - bytes);
         counters.auditBaseHash = last.getHash();
-        counters.auditOldest = last.getRevision() + 1;
-        counters.lowWatermark = Math.max(counters.lowWatermark, counters.auditOldest);
+        counters.compacted(last.getRevision());
     }
 
     private static void remove(Overlay overlay, AuditEntry entry) {

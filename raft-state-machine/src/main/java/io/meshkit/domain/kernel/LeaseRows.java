@@ -52,6 +52,16 @@ public final class LeaseRows {
         }
     }
 
+    /**
+     * Why the command cannot grant a lease to a leader or a worker, or null.
+     *
+     * @param pause the name of its scope or namespace in {@link LeasePauses}
+     */
+    public static @Nullable ErrorDetail refusalOfHolder(CommandContext context, String pause) {
+        ErrorDetail paused = LeasePauses.refusal(context, pause);
+        return paused == null ? full(context) : paused;
+    }
+
     /** Why the command cannot grant another lease, or null. */
     public static @Nullable ErrorDetail full(CommandContext context) {
         long max = context.limits().leasesMax();

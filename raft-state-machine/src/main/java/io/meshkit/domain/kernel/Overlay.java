@@ -45,6 +45,11 @@ public final class Overlay implements StoreView {
         cleared.add(range);
     }
 
+    /** Whether a range was deleted. Audit entries do not list such rows. */
+    boolean hasCleared() {
+        return !cleared.isEmpty();
+    }
+
     @Override
     public byte @Nullable [] get(Table table, byte[] key) {
         TreeMap<byte[], byte[]> rows = writes[Tables.place(table)];

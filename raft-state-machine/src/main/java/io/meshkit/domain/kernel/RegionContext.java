@@ -166,7 +166,12 @@ public final class RegionContext {
      * @param blind it may have given out more than this region has seen
      */
     public void takeOver(boolean blind) {
-        if (blind) {
+        if (blind && counters.featureLevel >= FeatureLevel.RECOVERY) {
+            // Regions that are forced in the same millisecond start at different numbers.
+            long floor = FencingFloor.of(counters) + row().getNumber() * (FencingFloor.PER_MS / Topology.STRIDE);
+            counters.raise(floor);
+            counters.lastModRevision = floor;
+        } else if (blind) {
             // Regions that are forced at the same time get different ranges.
             counters.lastModRevision =
                     Topology.next(counters.lastModRevision / Restoration.STEP, row().getNumber()) * Restoration.STEP;
@@ -174,6 +179,18 @@ public final class RegionContext {
         }
         // No owner epoch is above this, as each takes a revision. A backfill does not bring those of deleted shards.
         counters.epochBase = Math.max(counters.epochBase, counters.lastModRevision);
+    }
+
+    /**
+     * Moves the position ahead without a change that other regions could repeat, so that they copy all records again.
+     *
+     * @param revision from which the journal describes the records again
+     */
+    public void requireBackfill(long revision) {
+        ReplicationPosition position = row().getPosition();
+        row(row().toBuilder()
+                .setBaseRevision(revision)
+                .setPosition(position.toBuilder().setSequence(position.getSequence() + 1)));
     }
 
     /** Moves the position past the command's changes; returns their origin, or null if none is replicated. */

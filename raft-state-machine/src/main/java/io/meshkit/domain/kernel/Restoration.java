@@ -3,6 +3,7 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RestoreRow;
 import java.util.List;
@@ -15,18 +16,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread: one.
  */
 public final class Restoration {
-    /** Revisions, and the other counters, are moved on to a multiple of this: the numbers stay readable. */
+    /** Below feature level 3, revisions and the other counters continue at a multiple of this. */
     static final long STEP = 1_000_000_000;
 
     /** More than a quorum can make; what it did after the backup is not known. */
     private static final long REVISIONS_PER_SECOND = 100_000;
 
+    private final CommandContext context;
     private final Overlay overlay;
     private final StateCounters counters;
 
-    Restoration(Overlay overlay, StateCounters counters) {
-        this.overlay = overlay;
-        this.counters = counters;
+    Restoration(CommandContext context) {
+        this.context = context;
+        this.overlay = context.overlay();
+        this.counters = context.counters();
     }
 
     /** Why nobody but the restore itself is answered now, or null. */
@@ -37,7 +40,8 @@ public final class Restoration {
                         ErrorCode.NO_QUORUM,
                         "the registry is being restored from a backup: " + running.getRecords()
                                 + " records are back so far",
-                        "try again in a while; if the restore was interrupted, begin it again");
+                        "try again in a while; if the restore was interrupted, omnirelay quorum status shows the command that"
+                                + " finishes it");
     }
 
     /** The restore that is running, or null. */
@@ -68,18 +72,37 @@ public final class Restoration {
         counters.quotaRevision = 0;
     }
 
+    /** Continues lease ids, fencing tokens and epochs above the floor, but not the revisions. */
+    public void raise(long floor) {
+        counters.raise(floor);
+    }
+
+    /** Continues all numbers above the floor, and keeps the audit history. The command gets the floor as its revision. */
+    public void advance(long floor) {
+        counters.raise(floor);
+        counters.skipTo(floor);
+        context.revisionMoved();
+        context.event();
+    }
+
     /**
-     * Begins a new history, because the state comes from elsewhere: everything that was counted there may have gone on
-     * since.
+     * Starts a new history as feature level 2 does, above what the backup's registry can have reached by now.
      *
      * @param revision of the backup
      * @param madeAtMs when that was the newest revision, Unix ms
-     * @return the first revision of the new history
      */
-    long leap(long revision, long madeAtMs) {
+    public void startHistoryAtLevel2(long revision, long madeAtMs) {
         long newest = Math.max(revision, counters.revision);
         long since = Math.max(0, counters.timeMs - madeAtMs) / 1000 * REVISIONS_PER_SECOND;
         long base = (newest + since + 2 * STEP - 1) / STEP * STEP;
+        startHistory(base);
+        counters.lastGrant = Math.max(counters.lastGrant, base);
+        counters.epochBase = base;
+        counters.failoverEpoch += STEP;
+    }
+
+    /** Discards the audit history. The next entry gets the revision. */
+    public void startHistory(long base) {
         overlay.clear(KeyRange.all(Tables.JOURNAL));
         overlay.clear(KeyRange.tag(Tables.INDEX, RowKeys.AUDIT_BY_RECORD));
         overlay.clear(KeyRange.tag(Tables.INDEX, RowKeys.AUDIT_BY_REQUEST));
@@ -93,14 +116,22 @@ public final class Restoration {
         counters.journalBytes = 0;
         counters.auditBaseHash = counters.chainHash;
         counters.auditOldest = base;
-        counters.lastGrant = Math.max(counters.lastGrant, base);
-        counters.epochBase = base;
-        counters.failoverEpoch += STEP;
-        return base;
+        counters.journalGaps = List.of();
+        context.revisionMoved();
+    }
+
+    /** Stages an audit entry of a backup as the newest one. */
+    public void load(AuditEntry entry) {
+        Journal.load(overlay, counters, entry);
+    }
+
+    /** Turns on access checks, which a state without access records does not have. */
+    public void enforceAccess() {
+        counters.accessRevision = context.nextRevision();
     }
 
     /** Stages a record as it is, with its header; there must be none of that name. */
-    public <T extends Message> void put(CommandContext context, RecordRef<T> ref, T record) {
+    public <T extends Message> void put(RecordRef<T> ref, T record) {
         RecordKind<T> kind = ref.kind();
         overlay.put(Tables.RECORDS, ref.key(), Bytes.of(record));
         kind.indexKeys(record).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));

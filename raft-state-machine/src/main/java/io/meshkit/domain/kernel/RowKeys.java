@@ -94,6 +94,11 @@ public final class RowKeys {
         return new KeyWriter().tag(AUDIT_BY_RECORD).text(kind).text(name).toBytes();
     }
 
+    /** Prefix of the index rows of all records of the kind; the name and the revision follow. */
+    public static byte[] auditByKindPrefix(String kind) {
+        return new KeyWriter().tag(AUDIT_BY_RECORD).text(kind).toBytes();
+    }
+
     public static byte[] auditByRequestPrefix(String requestId) {
         return new KeyWriter().tag(AUDIT_BY_REQUEST).text(requestId).toBytes();
     }

@@ -4,10 +4,14 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RestoreRow;
+import io.meshkit.v1.RevisionRange;
 import io.meshkit.v1.StateRow;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +54,9 @@ final class StateCounters {
     /** The highest mod_revision given out in any region; 0 if records were never replicated. */
     long lastModRevision;
 
+    /** The revisions that are missing between kept audit entries, oldest first. Immutable. */
+    List<RevisionRange> journalGaps;
+
     private final TreeMap<String, Long> counts;
 
     private StateCounters(StateRow row) {
@@ -73,6 +80,7 @@ final class StateCounters {
         epochBase = row.getEpochBase();
         region = row.getRegion();
         lastModRevision = row.getLastModRevision();
+        journalGaps = row.getJournalGapsList();
         counts = new TreeMap<>();
         for (StateRow.RecordCount count : row.getCountsList()) {
             counts.put(count.getKind(), count.getRecords());
@@ -100,6 +108,7 @@ final class StateCounters {
         epochBase = other.epochBase;
         region = other.region;
         lastModRevision = other.lastModRevision;
+        journalGaps = other.journalGaps;
         counts = new TreeMap<>(other.counts);
     }
 
@@ -109,6 +118,44 @@ final class StateCounters {
 
     StateCounters copy() {
         return new StateCounters(this);
+    }
+
+    RegistryCounters issued() {
+        return RegistryCounters.newBuilder()
+                .setRevision(revision)
+                .setGrant(lastGrant)
+                .setEpochBase(epochBase)
+                .setModRevision(lastModRevision)
+                .setFailoverEpoch(failoverEpoch)
+                .build();
+    }
+
+    /** Continues lease ids, fencing tokens and epochs above the floor, which must be above all of them. */
+    void raise(long floor) {
+        lastGrant = floor;
+        epochBase = floor;
+        failoverEpoch = floor;
+    }
+
+    /** Makes the next audit entry that of the revision, and keeps the earlier entries. */
+    void skipTo(long next) {
+        if (revision < Math.max(1, auditOldest)) {
+            auditOldest = next;
+        } else if (next > revision + 1) {
+            journalGaps = Stream.concat(journalGaps.stream(), Stream.of(KeptRevisions.range(revision + 1, next - 1)))
+                    .toList();
+        }
+        revision = next - 1;
+    }
+
+    /** Records that the audit entries up to the revision were removed. */
+    void compacted(long last) {
+        auditOldest = last + 1;
+        while (!journalGaps.isEmpty() && journalGaps.getFirst().getFirst() <= auditOldest) {
+            auditOldest = Math.max(auditOldest, journalGaps.getFirst().getLast() + 1);
+            journalGaps = journalGaps.subList(1, journalGaps.size());
+        }
+        lowWatermark = Math.max(lowWatermark, auditOldest);
     }
 
     byte[] chainHashBytes() {
@@ -158,7 +205,7 @@ final class StateCounters {
         if (!region.getName().isEmpty()) {
             row.setRegion(region);
         }
-        row.setEpochBase(epochBase).setLastModRevision(lastModRevision);
+        row.setEpochBase(epochBase).setLastModRevision(lastModRevision).addAllJournalGaps(journalGaps);
         for (Map.Entry<String, Long> count : counts.entrySet()) {
             row.addCountsBuilder().setKind(count.getKey()).setRecords(count.getValue());
         }

@@ -6,6 +6,7 @@ import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.StateRow;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -61,6 +62,11 @@ public final class StateRows {
         return row.getChainHash().isEmpty()
                 ? new byte[HASH_BYTES]
                 : row.getChainHash().toByteArray();
+    }
+
+    /** The highest numbers that the registry has issued. */
+    public static RegistryCounters issued(StoreView view) {
+        return StateCounters.read(view).issued();
     }
 
     /** The oldest revision whose audit entry is kept, ≥ 1; the newest revision plus one if none is kept. */

@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Reply;
@@ -75,9 +76,9 @@ final class CampaignHandler implements CommandHandler<CampaignRequest> {
 
     private static Decision<Leadership> campaign(
             CommandContext context, CampaignRequest request, @Nullable Leadership current) {
-        ErrorDetail full = LeaseRows.full(context);
-        if (full != null) {
-            return Decision.refuse(full);
+        ErrorDetail refused = LeaseRows.refusalOfHolder(context, LeasePauses.ofScope(request.getScope()));
+        if (refused != null) {
+            return Decision.refuse(refused);
         }
         LeadershipCandidate candidate = LeadershipCandidate.newBuilder()
                 .setCandidateId(request.getCandidateId())

@@ -8,6 +8,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Times;
@@ -110,9 +111,9 @@ public final class WorkerHandlers {
             return Decision.refuse(
                     Errors.missingReference("worker.nodeId", "peer", asked.getNodeId(), "register the peer first"));
         }
-        ErrorDetail full = LeaseRows.full(context);
-        if (full != null) {
-            return Decision.refuse(full);
+        ErrorDetail refused = LeaseRows.refusalOfHolder(context, LeasePauses.ofNamespace(asked.getNamespace()));
+        if (refused != null) {
+            return Decision.refuse(refused);
         }
         beginPolicy(context, asked.getNamespace());
         return Decision.put(asked.toBuilder()

@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.RowKeys;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.kernel.Tables;
@@ -27,11 +28,12 @@ import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RevisionRange;
 import io.meshkit.v1.StateRow;
 import java.util.List;
 import java.util.function.UnaryOperator;
 
-/** Reads the audit history. There is one entry per revision, without gaps between the oldest kept and the newest. */
+/** Reads the audit history. There is one entry for each of the {@link KeptRevisions}. */
 public final class AuditQueries {
     private static final List<String> KINDS = RecordKinds.names();
 
@@ -110,12 +112,14 @@ public final class AuditQueries {
     }
 
     private static QueryResult count(StoreView view, CountAuditRequest request, Check check) {
-        StateRow state = StateRows.read(view);
-        long entries = state.getRevision() - oldest(state) + 1;
-        return new QueryResult.Answered(CountAuditResponse.newBuilder()
-                .setEntries(entries)
-                .setOldestRevision(entries == 0 ? 0 : oldest(state))
-                .build());
+        List<RevisionRange> ranges = KeptRevisions.of(StateRows.read(view)).ranges();
+        CountAuditResponse.Builder count = CountAuditResponse.newBuilder();
+        if (!ranges.isEmpty()) {
+            count.setEntries(KeptRevisions.size(ranges.getLast()))
+                    .setOldestRevision(ranges.getLast().getFirst())
+                    .addAllEarlier(ranges.subList(0, ranges.size() - 1));
+        }
+        return new QueryResult.Answered(count.build());
     }
 
     private static void check(ListAuditRequest request, Check check) {

@@ -3,6 +3,7 @@ package io.meshkit.domain.query;
 import com.google.protobuf.Timestamp;
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
@@ -51,13 +52,14 @@ final class AuditTimes {
     /** The newest revision plus one if there is no such entry. */
     private static long firstAtOrAfter(StoreView view, Timestamp time) {
         StateRow state = StateRows.read(view);
-        long low = StateRows.oldestKept(state);
-        long high = state.getRevision() + 1;
+        KeptRevisions kept = KeptRevisions.of(state);
+        long low = 0;
+        long high = kept.count();
         while (low < high) {
             long middle = low + (high - low) / 2;
-            AuditEntry entry = Journal.get(view, middle);
+            AuditEntry entry = Journal.get(view, kept.revisionAt(middle));
             if (entry == null) {
-                throw new StorageException("the audit history has no entry of revision " + middle);
+                throw new StorageException("the audit history has no entry of revision " + kept.revisionAt(middle));
             }
             if (compare(entry.getTime(), time) < 0) {
                 low = middle + 1;
@@ -65,7 +67,7 @@ final class AuditTimes {
                 high = middle;
             }
         }
-        return low;
+        return low < kept.count() ? kept.revisionAt(low) : state.getRevision() + 1;
     }
 
     private static int compare(Timestamp one, Timestamp other) {

@@ -1,35 +1,50 @@
 package io.meshkit.domain.query;
 
+import com.google.protobuf.ByteString;
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.records.CredentialHashes;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
+import io.meshkit.v1.ListCredentialHashesRequest;
+import io.meshkit.v1.ListCredentialHashesResponse;
+import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
 
-/** The hashes with which two nodes at the same revision compare their states. */
+/** The hashes that compare the states of two nodes, or a state with its backup, and the hashes of tokens for backups. */
 public final class StateQueries {
+    private static final int HASHES_PER_PAGE = 5_000;
+    private static final int DIGEST_BYTES = 32;
+
     private StateQueries() {}
 
     public static List<QueryHandler<?>> all() {
-        return List.of(new QueryHandler<>(GetStateHashRequest.getDefaultInstance(), StateQueries::hash));
+        return List.of(
+                new QueryHandler<>(GetStateHashRequest.getDefaultInstance(), StateQueries::hash),
+                new QueryHandler<>(ListCredentialHashesRequest.getDefaultInstance(), StateQueries::credentials));
     }
 
     private static QueryResult hash(StoreView view, GetStateHashRequest request, Check check) {
         MessageDigest digest = Bytes.sha256();
+        MessageDigest one = Bytes.sha256();
+        BigInteger sum = BigInteger.ZERO;
         long records = 0;
         try (Cursor cursor = view.scan(Tables.RECORDS, Keys.EMPTY, null)) {
             while (cursor.next()) {
                 update(digest, cursor.key());
-                update(digest, cursor.value());
+                byte[] row = cursor.value();
+                update(digest, row);
+                sum = sum.add(new BigInteger(1, one.digest(row)));
                 records++;
             }
         }
@@ -37,7 +52,24 @@ public final class StateQueries {
                 .setChainHash(HexFormat.of().formatHex(StateMeta.chainHash(view)))
                 .setContentHash(HexFormat.of().formatHex(digest.digest()))
                 .setRecords(records)
+                .setRecordDigest(lowBytes(sum))
+                .setCounters(StateRows.issued(view))
                 .build());
+    }
+
+    private static ByteString lowBytes(BigInteger sum) {
+        // The extra bit keeps the leading zeros.
+        byte[] bytes = sum.setBit(DIGEST_BYTES * Byte.SIZE).toByteArray();
+        return ByteString.copyFrom(bytes, bytes.length - DIGEST_BYTES, DIGEST_BYTES);
+    }
+
+    private static QueryResult credentials(StoreView view, ListCredentialHashesRequest request, Check check) {
+        ListCredentialHashesResponse.Builder page = ListCredentialHashesResponse.newBuilder()
+                .addAllHashes(CredentialHashes.list(view, request.getAfterKey(), HASHES_PER_PAGE));
+        if (page.getHashesCount() == HASHES_PER_PAGE) {
+            page.setNextKey(CredentialHashes.key(page.getHashesList().getLast()));
+        }
+        return new QueryResult.Answered(page.build());
     }
 
     /** Adds the length first, so that different lists of rows never produce the same bytes. */

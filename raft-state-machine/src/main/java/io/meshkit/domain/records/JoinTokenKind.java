@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class JoinTokenKind implements RecordKind<JoinToken> {
     public static final JoinTokenKind JOIN_TOKEN = new JoinTokenKind();
 
-    private static final SecretRows SECRETS = new SecretRows("join-secret/");
+    static final SecretRows SECRETS = new SecretRows("join-secret/");
 
     private JoinTokenKind() {}
 

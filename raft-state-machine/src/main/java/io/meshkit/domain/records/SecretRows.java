@@ -4,14 +4,17 @@ import com.google.protobuf.ByteString;
 import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Tables;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.TokenSecretRow;
 import java.nio.charset.StandardCharsets;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The hashes of the secrets of one kind of token. They have their own rows, so that they appear in no record, response
- * or audit entry. Immutable.
+ * The hashes of the secrets of one kind of token. They have their own rows, so that they appear in no record or audit
+ * entry. Immutable.
  *
  * @param prefix of the rows' keys in the meta table; ASCII
  */
@@ -29,6 +32,24 @@ record SecretRows(String prefix) {
     ByteString get(StoreView view, String id) {
         byte[] row = view.get(Tables.META, key(id));
         return row == null ? null : Bytes.parse(TokenSecretRow.parser(), row).getSha256();
+    }
+
+    /** Passes the ids and hashes to the reader, in order of id, until it returns false. */
+    void scan(StoreView view, byte[] afterKey, BiPredicate<String, ByteString> reader) {
+        byte[] first = key("");
+        byte[] end = Keys.prefixEnd(first);
+        byte[] from = Keys.compare(afterKey, first) < 0 ? first : Keys.after(afterKey);
+        if (end != null && Keys.compare(from, end) >= 0) {
+            return;
+        }
+        try (Cursor rows = view.scan(Tables.META, from, end)) {
+            boolean more = true;
+            while (more && rows.next()) {
+                String id = new String(rows.key(), StandardCharsets.UTF_8).substring(prefix.length());
+                more = reader.test(
+                        id, Bytes.parse(TokenSecretRow.parser(), rows.value()).getSha256());
+            }
+        }
     }
 
     private byte[] key(String id) {

@@ -22,14 +22,14 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tokens, found by id and by batch. The hash of the secret has its own row, so that it appears in no record, response
+ * Tokens, found by id and by batch. The hash of the secret has its own row, so that it appears in no record
  * or audit entry. The time of the last use has its own row too, because it changes without a revision. Both rows are
  * removed with the token.
  */
 public final class TokenKind implements RecordKind<AccessToken> {
     public static final TokenKind TOKEN = new TokenKind();
 
-    private static final SecretRows SECRETS = new SecretRows("token-secret/");
+    static final SecretRows SECRETS = new SecretRows("token-secret/");
     private static final String USE = "token-use/";
 
     private TokenKind() {}

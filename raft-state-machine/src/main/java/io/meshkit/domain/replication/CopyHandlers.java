@@ -170,7 +170,7 @@ public final class CopyHandlers {
     }
 
     /** A suspect peer's lease is in its grace, also after a failover. */
-    private static void markSuspect(CommandContext context, Peer peer) {
+    public static void markSuspect(CommandContext context, Peer peer) {
         LeaseRow lease = LeaseRows.get(context.view(), peer.getLease().getId());
         boolean suspect = peer.getStatus() == PeerStatus.PEER_STATUS_SUSPECT;
         if (lease != null && lease.getSuspect() != suspect) {

@@ -2,6 +2,7 @@ package io.meshkit.domain.replication;
 
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.v1.NodeAddress;
@@ -16,7 +17,10 @@ final class RegionChecks {
     private static final int NAME_MAX = 63;
     private static final int PORT_MAX = 65_535;
     /** Counters from a request must leave room to count on. */
-    private static final long NUMBER_MAX = 1L << 50;
+    private static final long NUMBER_MAX = FencingFloor.MAX;
+
+    /** The limit of members that know only feature level 2. */
+    static final long NUMBER_MAX_AT_LEVEL_2 = 1L << 50;
 
     private RegionChecks() {}
 

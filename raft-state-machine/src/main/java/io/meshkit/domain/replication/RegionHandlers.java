@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.kernel.Topology;
@@ -159,6 +160,13 @@ public final class RegionHandlers {
 
     private static @Nullable ErrorDetail follow(CommandContext context, FollowPrimaryRequest request) {
         Replication record = request.getReplication();
+        if (context.featureLevel() < FeatureLevel.RECOVERY
+                && record.getRegionsList().stream()
+                        .anyMatch(region -> region.getGrantsAbove() > RegionChecks.NUMBER_MAX_AT_LEVEL_2)) {
+            return Errors.precondition(
+                    "the primary's lease ids need feature level " + FeatureLevel.RECOVERY,
+                    "upgrade every member, then: omnirelay quorum upgrade finalize");
+        }
         Region self = record.getRegionsList().stream()
                 .filter(region -> Tokens.hasKey(context.view(), region.getQuorumId()))
                 .findFirst()
@@ -242,10 +250,16 @@ public final class RegionHandlers {
             return Errors.precondition(
                     "other regions follow " + row.getName(), "promote one of them, or remove them all first");
         }
+        detach(context, record);
+        return null;
+    }
+
+    /** Makes the quorum one that takes part in no replication. */
+    public static void detach(CommandContext context, Replication record) {
+        context.region().exempt();
         context.region().row(RegionRow.newBuilder());
         record.getRegionsList().forEach(region -> RegionRecords.unbind(context, region));
         context.remove(ReplicationKind.REPLICATION.ref(), record);
-        return null;
     }
 
     private static RegionRow.Builder row(Region region, ReplicationScope scope) {

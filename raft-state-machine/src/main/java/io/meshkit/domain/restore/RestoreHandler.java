@@ -5,30 +5,36 @@ import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.FencingFloor;
+import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.kernel.RegionContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.records.PeerKind;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestoreBegin;
 import io.meshkit.v1.RestorePart;
 import io.meshkit.v1.RestoreRequest;
 import io.meshkit.v1.RestoreResponse;
 import io.meshkit.v1.RestoreRow;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Brings back the records of a backup, part by part. From the first step to the last the state refuses all other
  * commands, and no reader is shown it.
  *
- * <p>In a registry that already has a longer history of its own, the restore is one more event in it. Otherwise the
- * history begins anew, far above every revision that the backup's registry can have reached.
+ * <p>The restore is one more event in the audit history. All numbers continue above the {@link FencingFloor}.
  */
 public final class RestoreHandler implements CommandHandler<RestoreRequest> {
     private static final int ID_BYTES_MAX = 64;
+    private static final int COMMAND_BYTES_MAX = 8_192;
 
     @Override
     public RestoreRequest requestPrototype() {
@@ -45,10 +51,21 @@ public final class RestoreHandler implements CommandHandler<RestoreRequest> {
         return true;
     }
 
+    /** An approval stays valid if the backup is named by another path, or if newer backups have been added. */
+    @Override
+    public RestoreRequest identity(RestoreRequest request) {
+        return request.hasBegin()
+                ? request.toBuilder()
+                        .setBegin(request.getBegin().toBuilder().clearCommand().clearCounters())
+                        .build()
+                : request;
+    }
+
     @Override
     public void check(RestoreRequest request, Check check) {
         check.required("restoreId", request.getRestoreId(), "any text, the same in all steps")
                 .text("restoreId", request.getRestoreId(), ID_BYTES_MAX)
+                .text("begin.command", request.getBegin().getCommand(), COMMAND_BYTES_MAX)
                 .that(
                         request.getStepCase() != RestoreRequest.StepCase.STEP_NOT_SET,
                         "begin",
@@ -59,7 +76,11 @@ public final class RestoreHandler implements CommandHandler<RestoreRequest> {
                         "begin.revision",
                         "the revision is negative",
                         "the revision of the backup");
-        for (RegistryRecord record : request.getPart().getRecordsList()) {
+        checkKnown(request.getPart().getRecordsList(), check);
+    }
+
+    static void checkKnown(List<RegistryRecord> records, Check check) {
+        for (RegistryRecord record : records) {
             check.that(
                     record.getRecordCase() != RegistryRecord.RecordCase.RECORD_NOT_SET,
                     "part.records",
@@ -81,34 +102,93 @@ public final class RestoreHandler implements CommandHandler<RestoreRequest> {
 
     private static Reply begin(CommandContext context, String id, RestoreBegin begin) {
         Restoration restoration = context.restoration();
+        RestoreRow interrupted = restoration.running();
+        boolean isLevel3 = context.featureLevel() >= FeatureLevel.RECOVERY;
+        ErrorDetail refused = refusalToBegin(context, begin);
+        if (refused != null) {
+            return new Reply.Rejected(refused);
+        }
+        RestoreRow.Builder row = RestoreRow.newBuilder()
+                .setId(id)
+                .setSettledAtMs(Math.max(
+                        context.timeMs() + longestHold(context),
+                        interrupted == null ? 0 : interrupted.getSettledAtMs()));
+        boolean isSameQuorum = Tokens.hasKey(context.view(), begin.getClusterId());
+        if (isLevel3) {
+            boolean mayUndoRevocation =
+                    interrupted == null ? RestoredRecords.mayHaveRevoked(context) : interrupted.getSkipsAccess();
+            row.setBeganAtMs(context.timeMs())
+                    .setSkipsAccess(mayUndoRevocation && !begin.getRestoreAccess())
+                    // A quorum knows its own leases better than its backup does.
+                    .setWaitsForBackupLeases(!isSameQuorum && !begin.getSkipLeaseWait())
+                    .setCommand(begin.getCommand());
+            if (begin.getSkipLeaseWait()) {
+                LeasePauses.clear(context);
+            }
+        }
+        // Nobody can approve anything during a restore, so its repetition must not need another approval.
+        if (!isLevel3 || interrupted == null || !interrupted.getId().equals(id)) {
+            context.askForAll();
+        }
+        continueNumbers(context, begin, isSameQuorum);
+        RestoredRecords.removeAll(context);
         if (context.region().isReplicated()) {
-            return new Reply.Rejected(Errors.precondition(
-                    "this quorum is region " + context.region().row().getName()
-                            + ": a restore would not reach the others",
-                    "take it out first: omnirelay mesh replication leave; afterwards let the others follow it again"));
+            context.region().requireBackfill(context.nextRevision() + 1);
+        }
+        restoration.running(row.build());
+        return accepted(context, 0, 0);
+    }
+
+    private static @Nullable ErrorDetail refusalToBegin(CommandContext context, RestoreBegin begin) {
+        RegionContext region = context.region();
+        if (region.isReplicated() && !begin.hasCounters()) {
+            return Errors.precondition(
+                    "this quorum is region " + region.row().getName() + ": a restore would not reach the others",
+                    "take it out first: omnirelay mesh replication leave; afterwards let the others follow it again");
+        }
+        ErrorDetail notPrimary = region.isReplicated() ? region.refusalToWrite() : null;
+        if (notPrimary != null) {
+            return notPrimary;
         }
         long existing = RestoredRecords.existing(context);
-        if (existing > 0 && !begin.getReplace() && restoration.running() == null) {
-            return new Reply.Rejected(Errors.precondition(
+        if (existing > 0 && !begin.getReplace() && context.restoration().running() == null) {
+            return Errors.precondition(
                     "the registry holds " + existing + " records",
                     "restore into a new quorum, or replace them with those of the backup: omnirelay mesh snapshot"
-                            + " restore --replace"));
+                            + " restore --replace");
         }
-        long settled = Math.max(
-                context.timeMs() + longestHold(context),
-                restoration.running() == null ? 0 : restoration.running().getSettledAtMs());
-        context.askForAll();
-        RestoredRecords.removeAll(context);
-        boolean isOwn =
-                Tokens.hasKey(context.view(), begin.getClusterId()) && begin.getRevision() < context.nextRevision();
-        if (isOwn) {
+        return context.featureLevel() < FeatureLevel.RECOVERY ? null : FencingFloor.refusal(floor(context, begin));
+    }
+
+    private static long floor(CommandContext context, RestoreBegin begin) {
+        return FencingFloor.of(
+                context,
+                begin.hasCounters()
+                        ? begin.getCounters()
+                        : RegistryCounters.newBuilder()
+                                .setRevision(begin.getRevision())
+                                .build());
+    }
+
+    /** Clients of 0.2.0 send no counters. They get a history without a gap, as they expect. */
+    private static void continueNumbers(CommandContext context, RestoreBegin begin, boolean isSameQuorum) {
+        Restoration restoration = context.restoration();
+        long floor = floor(context, begin);
+        if (begin.hasCounters()) {
+            restoration.advance(floor);
+            return;
+        }
+        boolean isLevel3 = context.featureLevel() >= FeatureLevel.RECOVERY;
+        if (isLevel3) {
+            restoration.raise(floor);
+        }
+        if (isSameQuorum && begin.getRevision() < context.nextRevision()) {
             context.event();
+        } else if (isLevel3) {
+            restoration.startHistory(floor);
         } else {
-            context.leap(begin.getRevision(), Times.unixMs(begin.getTime()));
+            restoration.startHistoryAtLevel2(begin.getRevision(), Times.unixMs(begin.getTime()));
         }
-        restoration.running(
-                RestoreRow.newBuilder().setId(id).setSettledAtMs(settled).build());
-        return accepted(context, 0, 0);
     }
 
     /** How long a leader or a shard's holder may still believe in its lease, which ends now. */
@@ -130,12 +210,17 @@ public final class RestoreHandler implements CommandHandler<RestoreRequest> {
             return rejected(refused);
         }
         long records = running.getRecords();
+        long settled = running.getSettledAtMs();
         for (RegistryRecord record : part.getRecordsList()) {
-            records += RestoredRecords.put(context, record) ? 1 : 0;
+            records += RestoredRecords.put(context, record, running.getSkipsAccess()) ? 1 : 0;
+            if (running.getWaitsForBackupLeases()) {
+                settled = Math.max(settled, FormerHolders.await(context, record, running.getBeganAtMs()));
+            }
         }
         restoration.running(running.toBuilder()
                 .setParts(part.getNumber())
                 .setRecords(records)
+                .setSettledAtMs(settled)
                 .build());
         return accepted(context, records, 0);
     }
@@ -177,7 +262,11 @@ public final class RestoreHandler implements CommandHandler<RestoreRequest> {
     }
 
     private static Reply accepted(CommandContext context, long records, long waitMs) {
-        return new Reply.Accepted(
-                RestoreResponse.newBuilder().setRecords(records).setWaitMs(waitMs), "", context.nextRevision() - 1);
+        RestoreRow running = context.restoration().running();
+        RestoreResponse.Builder response = RestoreResponse.newBuilder()
+                .setRecords(records)
+                .setWaitMs(waitMs)
+                .setAccessSkipped(running != null && running.getSkipsAccess());
+        return new Reply.Accepted(response, "", context.nextRevision() - 1);
     }
 }

@@ -2,10 +2,15 @@ package io.meshkit.domain.restore;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Restoration;
 import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.records.ActionPolicyKind;
 import io.meshkit.domain.records.BindingKind;
@@ -23,12 +28,18 @@ import io.meshkit.domain.records.RoleKind;
 import io.meshkit.domain.records.ServiceKind;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.records.WorkerKind;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.KeyReader;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Cluster;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.Shard;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
@@ -64,7 +75,7 @@ final class RestoredRecords {
             new Removed(RebalancePolicyKind.REBALANCE_POLICY, true, List.of()),
             new Removed(RebalancePlanKind.REBALANCE_PLAN, false, List.of()));
 
-    /** Added to those that exist, which stay as they are. */
+    /** Added to those that exist, which stay as they are, unless that could undo a revocation. */
     private static final List<RecordKind<?>> ADDED = List.of(RoleKind.ROLE, BindingKind.BINDING);
 
     private static final List<RecordKind<?>> COME_BACK = Stream.concat(
@@ -80,15 +91,48 @@ final class RestoredRecords {
                 .sum();
     }
 
+    /** Removes the records. The clusters that describe regions stay, because they show the present primary. */
     static void removeAll(CommandContext context) {
         Restoration restoration = context.restoration();
+        List<Cluster> regions = Topology.of(context.view()).record().getRegionsList().stream()
+                .map(region -> ClusterKind.CLUSTER.get(context.view(), ClusterKind.CLUSTER.ref(region.getName())))
+                .filter(Objects::nonNull)
+                .toList();
         REMOVED.forEach(removed -> restoration.clear(removed.kind(), removed.indexes()));
         restoration.clearLeases();
         restoration.clearQuotas(NamespaceCounts.prefix());
+        regions.forEach(cluster -> restoration.put(ClusterKind.CLUSTER.refOf(cluster), cluster));
+    }
+
+    /** False only if the audit history is complete and shows that no role or binding is gone. */
+    static boolean mayHaveRevoked(CommandContext context) {
+        StoreView view = context.view();
+        return StateRows.oldestKept(StateRows.read(view)) > 1
+                || ADDED.stream().anyMatch(kind -> hasRemoved(view, kind));
+    }
+
+    private static <T extends Message> boolean hasRemoved(StoreView view, RecordKind<T> kind) {
+        byte[] prefix = RowKeys.auditByKindPrefix(kind.name());
+        try (Cursor rows = view.scan(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
+            while (rows.next()) {
+                KeyReader key = new KeyReader(rows.key());
+                key.tag();
+                key.text();
+                if (!kind.exists(view, RecordKinds.ref(kind, key.text()))) {
+                    return true;
+                }
+            }
+        }
+        return false;
     }
 
     /** @return whether the record was brought back */
-    static boolean put(CommandContext context, RegistryRecord record) {
+    static boolean put(CommandContext context, RegistryRecord record, boolean skipsAccess) {
+        boolean isLink = context.featureLevel() >= FeatureLevel.RECOVERY
+                && record.getBinding().getId().startsWith(ReplicatedScope.REGION_BINDING);
+        if (isLink || (skipsAccess && (record.hasRole() || record.hasBinding()))) {
+            return false;
+        }
         Message inside = RecordKinds.unwrap(record);
         return COME_BACK.stream()
                 .filter(kind -> kind.parser() == inside.getParserForType())
@@ -110,7 +154,7 @@ final class RestoredRecords {
                     .build();
             next = kind.derive(kind.withMeta(next, meta));
         }
-        context.restoration().put(context, ref, next);
+        context.restoration().put(ref, next);
         return true;
     }
 

@@ -2,6 +2,7 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.LostData;
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.Starts;
 import io.meshkit.raft.StartupException;
@@ -16,9 +17,11 @@ import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.apache.ratis.server.storage.StorageImplUtils;
 import org.apache.ratis.util.SizeInBytes;
 
@@ -169,6 +172,47 @@ public final class DataDirectory implements AutoCloseable {
             Starts.none(absentSince).write(config.directory());
             format(config, Identity.Phase.LOST, Identity.Phase.RETURNING);
         }
+    }
+
+    /**
+     * The member that a data directory belongs to.
+     *
+     * @throws StartupException if it is no data directory of that quorum
+     */
+    public static NodeId memberOf(Path directory, UUID clusterId) throws StartupException, IOException {
+        Identity identity = Identity.read(directory)
+                .orElseThrow(() -> new StartupException(
+                        directory + " has no file '" + Identity.FILE + "'", "name a member's data directory"));
+        if (!identity.clusterId().equals(clusterId)) {
+            throw new StartupException(
+                    directory + " belongs to cluster " + identity.clusterId() + ", not to " + clusterId,
+                    "name the data directory of a member of this quorum");
+        }
+        return identity.node();
+    }
+
+    /** Whether a process runs on the directory. The check needs no permission to write. */
+    public static boolean isInUse(Path directory) throws IOException {
+        Path file = directory.resolve(LOCK_FILE);
+        if (!Files.exists(file)) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (OverlappingFileLockException e) {
+            return true;
+        }
+    }
+
+    /** Formats the directory of a member of a recovered quorum, whose first election follows the term. */
+    public static void formatRecovered(ReplicaConfig config, long term) throws IOException {
+        format(config, Identity.Phase.FORMATTING, Identity.Phase.FORMATTING);
+        try (RaftStorage storage = StorageImplUtils.initRaftStorage(
+                config.clusterId().toString(), RaftStorage.StartupOption.RECOVER, raftStorage(config))) {
+            storage.getMetadataFile().persist(RaftStorageMetadata.valueOf(term, null));
+        }
+        new Identity(config.clusterId(), config.self(), Identity.Phase.READY, Identity.LEVELLED)
+                .write(config.directory());
     }
 
     private static Path metadataFile(ReplicaConfig config) {

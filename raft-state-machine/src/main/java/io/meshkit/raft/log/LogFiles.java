@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalLong;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -49,6 +50,32 @@ public final class LogFiles {
      */
     public static void mend(Path directory, Path store, LogPosition applied) throws StartupException, IOException {
         new LogFiles(directory, store, applied).mend();
+    }
+
+    /** Receives entries of the log. */
+    public interface Reader {
+        void read(LogEntryProto entry) throws IOException;
+    }
+
+    /**
+     * Repairs the log, and then reads the entries that follow the store's position, whether they are committed or not.
+     *
+     * @throws StartupException as {@link #mend}, or if one of these entries is damaged
+     */
+    public static void replay(Path directory, Path store, LogPosition applied, Reader reader)
+            throws StartupException, IOException {
+        mend(directory, store, applied);
+        for (SegmentFile file : SegmentFile.list(directory)) {
+            if (file.isOpen() || file.lastIndex() > applied.index()) {
+                SegmentEntries entries = SegmentEntries.read(file);
+                requireWhole(file, entries, file.last().orElse(-1));
+                for (LogEntryProto entry : entries.all()) {
+                    if (entry.getIndex() > applied.index()) {
+                        reader.read(entry);
+                    }
+                }
+            }
+        }
     }
 
     private void mend() throws StartupException, IOException {

@@ -4,11 +4,14 @@ import io.meshkit.domain.LogPosition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogFormat;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +110,18 @@ final class SegmentEntries {
                 : OptionalLong.of(term.getValue());
     }
 
-    private record Frame(LogPosition position, int end) {}
+    /** The complete entries, in order. */
+    List<LogEntryProto> all() throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        Frame frame = last == null ? null : frameAt(SegmentedRaftLogFormat.getHeaderLength());
+        for (; frame != null && frame.end <= end; frame = frameAt(frame.end)) {
+            entries.add(LogEntryProto.parser().parseFrom(bytes, frame.body, frame.end - CHECKSUM_BYTES - frame.body));
+        }
+        return entries;
+    }
+
+    /** @param body the offset of the entry's message */
+    private record Frame(LogPosition position, int body, int end) {}
 
     /**
      * The complete entry that begins at the offset, or null. A search tries every byte, so the checksum comes last:
@@ -119,7 +133,8 @@ final class SegmentEntries {
         }
         Varints in = new Varints(bytes, offset);
         long length = in.next();
-        long bodyEnd = in.offset() + length;
+        int body = in.offset();
+        long bodyEnd = body + length;
         if (length <= 0 || bodyEnd > bytes.length - CHECKSUM_BYTES) {
             return null;
         }
@@ -145,7 +160,7 @@ final class SegmentEntries {
         if ((int) checksum.getValue() != ByteBuffer.wrap(bytes).getInt((int) bodyEnd)) {
             return null;
         }
-        return new Frame(new LogPosition(term, index), (int) bodyEnd + CHECKSUM_BYTES);
+        return new Frame(new LogPosition(term, index), body, (int) bodyEnd + CHECKSUM_BYTES);
     }
 
     /** Reads consecutive protobuf varints; returns -1 for one that is truncated or too long. */

@@ -73,6 +73,11 @@ final class ConfigurationRow {
         }
     }
 
+    /** Removes the row, so that the members of the configuration file apply. */
+    static void remove(WriteBatch batch) {
+        batch.delete(AppliedRow.TABLE, KEY);
+    }
+
     /** The log index of the file's configuration; -1 if there is no readable file. */
     private static long indexIn(Path file) throws IOException {
         if (!Files.exists(file)) {

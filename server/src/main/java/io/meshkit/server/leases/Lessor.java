@@ -381,8 +381,8 @@ public final class Lessor implements ApplyListener {
                 switch (write) {
                     case WriteBatch.Put put -> changed(LeaseRows.parse(put.value()));
                     case WriteBatch.Delete delete -> ended(LeaseRows.idOf(delete.key()));
-                    case WriteBatch.DeleteRange range ->
-                        throw new IllegalStateException("leases are not deleted by range");
+                    // The leases are loaded from the store again.
+                    case WriteBatch.DeleteRange range -> forget();
                 }
             }
         }

@@ -61,8 +61,7 @@ public final class MemberReturn implements AutoCloseable {
                 if (directory.others().isEmpty()) {
                     throw new StartupException(
                             loss.get() + ", and " + config.self() + " is the only member: nobody else has its data",
-                            "put a copy of the whole directory back; or empty it, start with node.initial-state: new, and"
-                                    + " import what was exported");
+                            "recover it from a backup or from a copy of its directory: omnirelay quorum recover");
                 }
                 LOG.warn(
                         "{} has lost what it promised to the other members: {}. It comes back with their data as soon as a"

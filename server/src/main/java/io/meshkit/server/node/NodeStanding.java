@@ -6,6 +6,7 @@ import static io.meshkit.domain.records.RevocationKind.REVOCATION;
 
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.query.MemberRows;
+import io.meshkit.domain.restore.FormerMembers;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerStanding;
@@ -152,6 +153,11 @@ public final class NodeStanding implements ApplyListener, PeerStanding {
         String serial = certificate.getSerialNumber().toString(16);
         Optional<NodeId> node = node(certificate);
         try (StoreSnapshot view = source.snapshot()) {
+            if (node.isPresent()
+                    && certificate.getNotBefore().toInstant().toEpochMilli() < FormerMembers.certificatesFromMs(view)) {
+                // It belongs to a member of the lost quorum that this one was recovered from.
+                return Standing.REVOKED;
+            }
             WorkloadCertificate issued = CERTIFICATE.get(view, CERTIFICATE.ref(serial));
             if (issued == null && node.isPresent() && QuorumAuthority.FIRST_MEMBERS.hasIssued(certificate)) {
                 // It has no record, and is older than any revocation of its SPIFFE id.

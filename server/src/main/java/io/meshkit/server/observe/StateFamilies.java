@@ -31,6 +31,7 @@ final class StateFamilies {
             histogram("meshkit_entry_commands", "Commands in one entry of the log."),
             gauge("meshkit_records", "Records of a kind, and leases.").by("kind"),
             gauge("meshkit_records_max", "The most there can be of a kind.").by("kind"),
+            gauge("meshkit_restore_in_progress", "1 while a restore has begun and has not finished."),
             gauge("meshkit_journal_revisions", "Revisions in the journal, which is audit history and change feed."),
             gauge("meshkit_journal_revisions_max", "The most that are kept; +Inf: any number."),
             gauge("meshkit_journal_bytes", "Size of the journal's entries."),

@@ -2,6 +2,7 @@ package io.meshkit.server.upkeep;
 
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.storage.StoreView;
@@ -26,38 +27,40 @@ public record Retention(long revisionsMax, long bytesMax, long ageMaxMs) {
 
     /** The oldest revision to keep, if older ones are to be removed. */
     OptionalLong keepFrom(StoreView view) {
-        long newest = StateMeta.revision(view);
-        long oldest = StateMeta.oldestKept(view);
+        KeptRevisions kept = StateMeta.keptRevisions(view);
+        long entries = kept.count();
         // An invalidated region's journal is the only list of what the failover has lost.
-        if (oldest >= newest || RegionStates.row(view).getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
+        if (entries <= 1 || RegionStates.row(view).getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
             return OptionalLong.empty();
         }
-        if (revisionsMax > 0 && newest - oldest + 1 > revisionsMax) {
-            return OptionalLong.of(newest - revisionsMax + 1);
+        if (revisionsMax > 0 && entries > revisionsMax) {
+            return OptionalLong.of(kept.revisionAt(entries - revisionsMax));
         }
+        long oldest = kept.revisionAt(0);
+        long end = kept.revisionAt(Math.min(entries - 1, STEP));
         boolean tooLarge = bytesMax > 0 && StateMeta.journalBytes(view) > bytesMax;
-        return tooLarge ? OptionalLong.of(bySize(view, oldest, newest)) : byAge(view, oldest, newest);
+        return tooLarge ? OptionalLong.of(bySize(view, oldest, end)) : byAge(view, oldest, end);
     }
 
-    private long bySize(StoreView view, long oldest, long newest) {
+    /** @param end the entries from this revision on are kept in any case */
+    private long bySize(StoreView view, long oldest, long end) {
         long excess = StateMeta.journalBytes(view) - bytesMax;
-        long end = Math.min(newest, oldest + STEP);
         long[] state = {excess, oldest};
         Journal.scan(view, oldest, end, entry -> {
             state[0] -= entry.getSerializedSize();
             state[1] = entry.getRevision() + 1;
             return state[0] > 0;
         });
-        return Math.min(newest, state[1]);
+        return state[1];
     }
 
-    private OptionalLong byAge(StoreView view, long oldest, long newest) {
+    private OptionalLong byAge(StoreView view, long oldest, long end) {
         if (ageMaxMs <= 0) {
             return OptionalLong.empty();
         }
         long bound = StateMeta.lastAppliedTimeMs(view) - ageMaxMs;
         long[] keep = {oldest};
-        Journal.scan(view, oldest, Math.min(newest, oldest + STEP), entry -> {
+        Journal.scan(view, oldest, end, entry -> {
             boolean old = timeMs(entry) < bound;
             if (old) {
                 keep[0] = entry.getRevision() + 1;

@@ -11,10 +11,13 @@ import io.meshkit.server.access.AdminHorizon;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CertificateInUse;
 import io.meshkit.v1.ChaosStatus;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
+import io.meshkit.v1.RestoreRow;
+import io.meshkit.v1.StateRow;
 import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
@@ -108,12 +111,28 @@ public final class QuorumStatus {
                     .setDiskFreeBytes(disk.freeBytes())
                     .setDiskLow(disk.isLow())
                     .setTrouble(trouble.get().orElse(""))
-                    .addAllWarnings(administrators.warning(snapshot).stream().toList())
+                    .addAllWarnings(restoreWarning(snapshot).or(() -> administrators.warning(snapshot)).stream()
+                            .toList())
+                    .setRestoreInProgress(StateMeta.incomplete(snapshot).isPresent())
                     .setFeatureLevel(StateMeta.featureLevel(snapshot))
                     .setFeatureLevelMax(FeatureLevel.NEWEST)
                     .addAllCertificates(certificates.get())
                     .addAllLeaders(leaders.all())
                     .build();
         }
+    }
+
+    private static Optional<String> restoreWarning(StoreView view) {
+        StateRow state = StateMeta.row(view);
+        if (!state.hasRestore()) {
+            return Optional.empty();
+        }
+        RestoreRow restore = state.getRestore();
+        String command = restore.getCommand().isEmpty()
+                ? "omnirelay mesh snapshot restore FILE|DIR --replace"
+                : restore.getCommand();
+        return Optional.of(
+                "a restore is in progress (" + restore.getRecords() + " records so far), and the registry refuses"
+                        + " all other calls. If it was interrupted, finish it: " + command);
     }
 }

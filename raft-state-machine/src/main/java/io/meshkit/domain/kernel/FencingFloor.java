@@ -1,0 +1,58 @@
+package io.meshkit.domain.kernel;
+
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RegistryCounters;
+import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The number above which revisions, lease ids, fencing tokens and epochs continue when a registry takes the place of one
+ * whose last numbers are unknown.
+ *
+ * <p>It is the time in Unix microseconds. No registry issues a number of any kind every microsecond, so all its numbers
+ * stay below the clock, however often it was restored before (ADR-0036).
+ */
+public final class FencingFloor {
+    /** Leaves room for decades of writes below 2^53, up to which JSON readers represent integers exactly. */
+    public static final long MAX = 8_000_000_000_000_000L;
+
+    static final long PER_MS = 1_000;
+
+    private FencingFloor() {}
+
+    /**
+     * The floor for a command. It is above the clock only if the known numbers are, because a clock was wrong.
+     *
+     * @param source the last known numbers of the registry that is replaced
+     */
+    public static long of(CommandContext context, RegistryCounters source) {
+        long nowMs = context.timeMs();
+        long elapsedMs = source.hasTime() ? Math.clamp(nowMs - Times.unixMs(source.getTime()), 0, nowMs) : 0;
+        long reachable = Math.min(highest(source), MAX) + elapsedMs * PER_MS;
+        return Math.max(of(context.counters()), reachable + 1);
+    }
+
+    /** The floor by the clock and the state's own numbers. */
+    static long of(StateCounters counters) {
+        return Math.max(counters.timeMs * PER_MS, highest(counters.issued()) + 1);
+    }
+
+    /** Why numbers cannot continue from the floor, or null. */
+    public static @Nullable ErrorDetail refusal(long floor) {
+        return floor <= MAX
+                ? null
+                : Errors.precondition(
+                        "revisions would continue at " + floor + ", which is too close to 2^53",
+                        "check this machine's clock, and the revision and time of the backup");
+    }
+
+    private static long highest(RegistryCounters counters) {
+        return LongStream.of(
+                        counters.getRevision(),
+                        counters.getGrant(),
+                        counters.getEpochBase(),
+                        counters.getModRevision(),
+                        counters.getFailoverEpoch())
+                .reduce(0, Math::max);
+    }
+}

@@ -1,0 +1,83 @@
+package io.meshkit.domain.kernel;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.TimeRow;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Times until which no leader or worker gets a lease, because one from before a restore or recovery may still be working.
+ *
+ * <p>A pause applies to one leadership scope, to the workers of one namespace, or to everything. Each is a row of the
+ * meta table.
+ */
+public final class LeasePauses {
+    /** The name of the pause that applies to all leaders and workers. */
+    public static final String ALL = "";
+
+    private static final String PREFIX = "lease-pause/";
+    private static final long RETRY_DELAY_MS_MAX = 1_000;
+
+    private LeasePauses() {}
+
+    public static String ofScope(String scope) {
+        return "scope/" + scope;
+    }
+
+    public static String ofNamespace(String namespace) {
+        return "namespace/" + namespace;
+    }
+
+    /** Stages the pause, unless a longer one exists. */
+    public static void extend(CommandContext context, String name, long untilMs) {
+        if (untilMs > untilMs(context.view(), name)) {
+            context.putMeta(key(name), TimeRow.newBuilder().setUnixMs(untilMs).build());
+        }
+    }
+
+    /** Stages the removal of all pauses. */
+    public static void clear(CommandContext context) {
+        context.overlay().clear(KeyRange.prefix(Tables.META, key(ALL)));
+    }
+
+    /** The end of the longest pause, Unix ms; 0 if there is none. */
+    public static long lastEndMs(StoreView view) {
+        long last = 0;
+        try (Cursor rows = view.scan(Tables.META, key(ALL), Keys.prefixEnd(key(ALL)))) {
+            while (rows.next()) {
+                last = Math.max(
+                        last, Bytes.parse(TimeRow.parser(), rows.value()).getUnixMs());
+            }
+        }
+        return last;
+    }
+
+    /** Why a leader or worker cannot get a lease yet, or null. */
+    public static @Nullable ErrorDetail refusal(CommandContext context, String name) {
+        long leftMs = Math.max(untilMs(context.view(), ALL), untilMs(context.view(), name)) - context.timeMs();
+        return leftMs <= 0
+                ? null
+                : RegistryException.detail(
+                                ErrorCode.NO_QUORUM,
+                                "a leader or worker from before the registry was restored may hold its lease for another "
+                                        + Math.ceilDiv(leftMs, 1_000) + " s",
+                                "try again then; if all of them have stopped, an administrator can restore a new backup"
+                                        + " with --skip-lease-wait")
+                        .setRetryDelay(Times.duration(Math.min(leftMs, RETRY_DELAY_MS_MAX)))
+                        .build();
+    }
+
+    private static long untilMs(StoreView view, String name) {
+        byte[] row = view.get(Tables.META, key(name));
+        return row == null ? 0 : Bytes.parse(TimeRow.parser(), row).getUnixMs();
+    }
+
+    private static byte[] key(String name) {
+        return (PREFIX + name).getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,60 @@
+package io.meshkit.domain.restore;
+
+import com.google.protobuf.Duration;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.LeasePauses;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.v1.Leadership;
+import io.meshkit.v1.LeadershipCandidate;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Worker;
+
+/**
+ * Waits for the leaders and workers of a lost registry, which keep working until their leases expire by their own clocks.
+ *
+ * <p>Short leases delay the whole registry, which also covers holders that the backup does not know. A long lease pauses
+ * only its own scope or namespace.
+ */
+final class FormerHolders {
+    private static final long SHORT_MS_MAX = 60_000;
+
+    private FormerHolders() {}
+
+    /**
+     * Stages pauses for the long leases of the record.
+     *
+     * @param sinceMs from when the lost registry has renewed no lease, Unix ms
+     * @return when the short leases of the record have expired; 0 if it has none
+     */
+    static long await(CommandContext context, RegistryRecord record, long sinceMs) {
+        if (record.hasWorker()) {
+            Worker worker = record.getWorker();
+            return await(
+                    context,
+                    LeasePauses.ofNamespace(worker.getNamespace()),
+                    worker.getLease().getTtl(),
+                    sinceMs);
+        }
+        Leadership scope = record.getLeadership();
+        if (scope.getLeaderId().isEmpty()) {
+            return 0;
+        }
+        // Any candidate may have become the leader since.
+        String pause = LeasePauses.ofScope(scope.getScope());
+        long endMs = await(context, pause, scope.getTtl(), sinceMs);
+        for (LeadershipCandidate candidate : scope.getCandidatesList()) {
+            endMs = Math.max(endMs, await(context, pause, candidate.getTtl(), sinceMs));
+        }
+        return endMs;
+    }
+
+    private static long await(CommandContext context, String pause, Duration ttl, long sinceMs) {
+        long ttlMs = Math.clamp(Times.ms(ttl), 0, DomainLimits.LEASE_TTL_MS_MAX);
+        if (ttlMs <= SHORT_MS_MAX) {
+            return sinceMs + ttlMs;
+        }
+        LeasePauses.extend(context, pause, sinceMs + ttlMs);
+        return 0;
+    }
+}

@@ -1,0 +1,156 @@
+package io.meshkit.domain.restore;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.kernel.FencingFloor;
+import io.meshkit.domain.kernel.LeasePauses;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.Restoration;
+import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.CredentialHashes;
+import io.meshkit.domain.records.LeadershipKind;
+import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.records.WorkerKind;
+import io.meshkit.domain.replication.CopyHandlers;
+import io.meshkit.domain.replication.RegionHandlers;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.BackupPart;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Leadership;
+import io.meshkit.v1.RecoverFinish;
+import io.meshkit.v1.RecoverRequest;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.UpkeepResponse;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Turns the last known state of a lost quorum into the first state of its successor (ADR-0037).
+ *
+ * <p>Unlike a restore, it keeps credentials and everything else that identifies the quorum. Only leaderships and workers
+ * end, because the lost quorum may have given their scopes and shards to others.
+ */
+public final class RecoverHandler implements CommandHandler<RecoverRequest> {
+    /** The SDK's default TTL, for leaders and workers that the state does not know. */
+    private static final long LEASE_WAIT_MS_MIN = 10_000;
+
+    @Override
+    public RecoverRequest requestPrototype() {
+        return RecoverRequest.getDefaultInstance();
+    }
+
+    @Override
+    public Message responsePrototype() {
+        return UpkeepResponse.getDefaultInstance();
+    }
+
+    @Override
+    public void check(RecoverRequest request, Check check) {
+        check.that(request.hasLoad() || request.hasFinish(), "finish", "the request has no step", "load or finish");
+        RestoreHandler.checkKnown(request.getLoad().getRecords().getRecordsList(), check);
+    }
+
+    @Override
+    public Reply decide(CommandContext context, RecoverRequest request) {
+        ErrorDetail refused = null;
+        if (request.hasLoad()) {
+            load(context, request.getLoad());
+        } else {
+            refused = finish(context, request.getFinish());
+        }
+        return refused == null
+                ? new Reply.Accepted(UpkeepResponse.newBuilder(), "", context.nextRevision() - 1)
+                : new Reply.Rejected(refused);
+    }
+
+    private static void load(CommandContext context, BackupPart part) {
+        Restoration restoration = context.restoration();
+        part.getHistory().getEntriesList().forEach(restoration::load);
+        part.getCredentials().getHashesList().forEach(hash -> CredentialHashes.put(context, hash));
+        for (RegistryRecord record : part.getRecords().getRecordsList()) {
+            RecordRef<Message> ref = RecordKinds.refOf(record);
+            restoration.put(ref, RecordKinds.unwrap(record));
+            if (ref.kind().governsAccess()) {
+                restoration.enforceAccess();
+            }
+            CopyHandlers.markSuspect(context, record.getPeer());
+        }
+    }
+
+    private static @Nullable ErrorDetail finish(CommandContext context, RecoverFinish finish) {
+        Replication replication = Topology.of(context.view()).record();
+        long floor = FencingFloor.of(context, finish.getCounters());
+        ErrorDetail refused = refusal(context, replication, finish.getLeaveReplication());
+        if (refused != null || FencingFloor.refusal(floor) != null) {
+            return refused == null ? FencingFloor.refusal(floor) : refused;
+        }
+        context.restoration().advance(floor);
+        if (replication.getRegionsCount() > 0) {
+            RegionHandlers.detach(context, replication);
+        }
+        endHolders(context, finish.getSkipLeaseWait());
+        FormerMembers.replace(context, finish.getMembersList(), Times.unixMs(finish.getCertificatesFrom()));
+        context.restoration().finish(context.nextRevision());
+        return null;
+    }
+
+    private static @Nullable ErrorDetail refusal(CommandContext context, Replication replication, boolean mayLeave) {
+        if (context.region().row().getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
+            return Errors.precondition(
+                    "this region was copying the primary's records, so its own are incomplete",
+                    "recover from a backup");
+        }
+        return replication.getRegionsCount() <= 1 || mayLeave
+                ? null
+                : Errors.precondition(
+                        "the quorum is one of " + replication.getRegionsCount()
+                                + " regions, and another may have newer records or be the primary by now",
+                        "promote another region if this one was the primary; then recover with --leave-replication, and"
+                                + " add the quorum as a follower again");
+    }
+
+    private static void endHolders(CommandContext context, boolean skipWait) {
+        List<RegistryRecord> holders = new ArrayList<>();
+        for (Leadership scope : all(context.view(), LeadershipKind.LEADERSHIP)) {
+            holders.add(LeadershipKind.LEADERSHIP.wrap(scope));
+        }
+        all(context.view(), WorkerKind.WORKER).forEach(worker -> holders.add(WorkerKind.WORKER.wrap(worker)));
+        long untilMs = context.timeMs() + LEASE_WAIT_MS_MIN;
+        for (RegistryRecord holder : holders) {
+            untilMs = Math.max(untilMs, FormerHolders.await(context, holder, context.timeMs()));
+            RecordRef<Message> ref = RecordKinds.refOf(holder);
+            ref.kind().onChange(context, ref, RecordKinds.unwrap(holder), null);
+        }
+        // Listing each of them could make the audit entry too large to read.
+        context.restoration().clear(LeadershipKind.LEADERSHIP, List.of());
+        context.restoration().clear(WorkerKind.WORKER, List.of());
+        LeasePauses.extend(context, LeasePauses.ALL, untilMs);
+        if (skipWait) {
+            LeasePauses.clear(context);
+        }
+    }
+
+    static <T extends Message> List<T> all(StoreView view, RecordKind<T> kind) {
+        List<T> records = new ArrayList<>();
+        byte[] prefix = {(byte) kind.tag()};
+        try (Cursor rows = view.scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
+            while (rows.next()) {
+                records.add(Bytes.parse(kind.parser(), rows.value()));
+            }
+        }
+        return records;
+    }
+}

@@ -1,0 +1,164 @@
+package io.meshkit.raft.ratis;
+
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.LogPosition;
+import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.raft.AppliedRow;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RaftTls;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.StartupException;
+import io.meshkit.raft.StateFunction;
+import io.meshkit.raft.StoreOpener;
+import io.meshkit.raft.identity.DataDirectory;
+import io.meshkit.raft.log.LogFiles;
+import io.meshkit.storage.DurableFiles;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.LogEntry;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+
+/**
+ * A store to which commands are applied without Raft, and from which the data directories of a recovered quorum are
+ * made.
+ *
+ * <p>Thread: one.
+ */
+public final class OfflineReplica implements AutoCloseable {
+    private final UUID clusterId;
+    private final StateFunction state;
+    private final OrderedStore store;
+    private LogPosition position;
+
+    private OfflineReplica(UUID clusterId, StateFunction state, StoreOpener opener, Path directory) {
+        this.clusterId = clusterId;
+        this.state = state;
+        this.store = opener.open(directory, AppliedRow.withTable(state.tables()));
+        this.position = AppliedRow.read(store);
+    }
+
+    /** @param scratch an empty directory for the store */
+    public static OfflineReplica empty(UUID clusterId, StateFunction state, StoreOpener opener, Path scratch) {
+        return new OfflineReplica(clusterId, state, opener, scratch.resolve("store"));
+    }
+
+    /**
+     * A copy of a member's store, with the member's whole log applied. The member may not have learned that its last
+     * entries were committed, so none is left out.
+     *
+     * @param survivor a data directory; it is only read
+     * @param scratch  an empty directory for the copy
+     * @throws StartupException if the directory belongs to another quorum, or is damaged
+     */
+    public static OfflineReplica copyOf(
+            Path survivor, UUID clusterId, StateFunction state, StoreOpener opener, Path scratch)
+            throws StartupException, IOException {
+        ReplicaConfig original = config(DataDirectory.memberOf(survivor, clusterId), clusterId, survivor);
+        Path store = copy(new StoreDirectories(original.storeDirectory()).live(), scratch.resolve("store"));
+        Path log = copy(RatisSettings.directory(original), scratch.resolve("log"));
+        OfflineReplica replica = new OfflineReplica(clusterId, state, opener, store);
+        try {
+            Optional<String> tooNew = state.tooNew(replica.store);
+            if (tooNew.isPresent()) {
+                throw new StartupException(tooNew.get(), "recover with that version");
+            }
+            LogFiles.replay(log, store, replica.position, replica::replay);
+            return replica;
+        } catch (StartupException | IOException | RuntimeException e) {
+            replica.close();
+            throw e;
+        }
+    }
+
+    private static Path copy(Path from, Path to) throws IOException {
+        Files.createDirectory(to);
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                // Through a stream, so that the copy of a read-only file is writable.
+                try (InputStream in = Files.newInputStream(file)) {
+                    Files.copy(in, to.resolve(file.getFileName().toString()));
+                }
+            }
+        }
+        return to;
+    }
+
+    private void replay(LogEntryProto logged) throws IOException {
+        position = new LogPosition(logged.getTerm(), logged.getIndex());
+        if (logged.hasStateMachineLogEntry()) {
+            LogEntry entry = LogEntry.parseFrom(
+                    logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
+            store.write(state.apply(store, entry, position).batch());
+        }
+    }
+
+    public StoreView view() {
+        return store;
+    }
+
+    /** @param nowMs the log time of the command, Unix ms */
+    public CommandOutcome apply(Command command, long nowMs) {
+        position = new LogPosition(position.term(), position.index() + 1);
+        LogEntry entry = LogEntry.newBuilder()
+                .setFormat(RegistryStateMachine.LOG_FORMAT)
+                .setLeaderTimeMs(nowMs)
+                .addCommands(command)
+                .build();
+        Applied applied = state.apply(store, entry, position);
+        store.write(applied.batch());
+        return applied.outcomes().getFirst();
+    }
+
+    /**
+     * Creates the members' data directories. Each holds this state as a snapshot, and an empty log.
+     *
+     * <p>The snapshot's term and index are taken from the clock, so they exceed those of any member of the lost quorum.
+     * Raft therefore never prefers the log of such a member, and replaces its state.
+     *
+     * @param directories by member; they must not exist
+     */
+    public void createMembers(Map<NodeId, Path> directories, long nowMs) throws StartupException, IOException {
+        position = new LogPosition(
+                Math.max(position.term() + 1, TimeUnit.MILLISECONDS.toSeconds(nowMs)),
+                Math.max(position.index() + 1, TimeUnit.MILLISECONDS.toMicros(nowMs)));
+        WriteBatch batch = new WriteBatch();
+        AppliedRow.put(batch, position);
+        ConfigurationRow.remove(batch);
+        store.write(batch);
+        for (Map.Entry<NodeId, Path> member : directories.entrySet()) {
+            ReplicaConfig config = config(member.getKey(), clusterId, Files.createDirectories(member.getValue()));
+            DataDirectory.formatRecovered(config, position.term());
+            store.checkpoint(new StoreDirectories(config.storeDirectory()).recover());
+            DurableFiles.syncTree(config.directory());
+        }
+    }
+
+    /** Only the ids and the paths of this configuration are used. */
+    private static ReplicaConfig config(NodeId node, UUID clusterId, Path directory) {
+        return ReplicaConfig.of(
+                node,
+                clusterId,
+                List.of(Member.voter(node, "localhost", 1)),
+                directory,
+                new RaftTls(directory, directory, directory, Optional.empty()));
+    }
+
+    @Override
+    public void close() {
+        store.close();
+    }
+}

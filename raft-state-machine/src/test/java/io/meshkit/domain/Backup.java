@@ -1,0 +1,124 @@
+package io.meshkit.domain;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.query.InitialState;
+import io.meshkit.domain.query.WatchFilter;
+import io.meshkit.domain.records.CredentialHashes;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.BackupCredentials;
+import io.meshkit.v1.BackupHistory;
+import io.meshkit.v1.BackupPart;
+import io.meshkit.v1.BackupRecords;
+import io.meshkit.v1.CredentialHash;
+import io.meshkit.v1.RecoverFinish;
+import io.meshkit.v1.RecoverRequest;
+import io.meshkit.v1.RegistryCounters;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.RestoreBegin;
+import io.meshkit.v1.RestoreFinish;
+import io.meshkit.v1.RestorePart;
+import io.meshkit.v1.RestoreRequest;
+import io.meshkit.v1.RestoreResponse;
+import io.meshkit.v1.WatchRequest;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What a backup holds of a registry, and the commands that bring it back, as the command line sends them. */
+record Backup(
+        String clusterId,
+        RegistryCounters counters,
+        List<RegistryRecord> records,
+        List<CredentialHash> hashes,
+        List<AuditEntry> entries) {
+
+    static Backup of(Registry registry, String clusterId) {
+        List<RegistryRecord> records = new ArrayList<>();
+        WatchFilter all = WatchFilter.of(WatchRequest.getDefaultInstance(), new Check());
+        InitialState.Piece piece = new InitialState.Piece(List.of(), new byte[0], true);
+        while (piece.more()) {
+            piece = InitialState.read(registry.store, all, piece.lastKey());
+            records.addAll(piece.records());
+        }
+        List<AuditEntry> entries = new ArrayList<>();
+        Journal.scan(registry.store, 0, Long.MAX_VALUE, entries::add);
+        return new Backup(
+                clusterId,
+                StateRows.issued(registry.store).toBuilder()
+                        .setTime(Timestamps.fromMillis(registry.nowMs))
+                        .build(),
+                records,
+                CredentialHashes.list(registry.store, "", Integer.MAX_VALUE),
+                entries);
+    }
+
+    RestoreBegin.Builder begin() {
+        return RestoreBegin.newBuilder()
+                .setClusterId(clusterId)
+                .setRevision(counters.getRevision())
+                .setTime(counters.getTime())
+                .setCounters(counters)
+                .setReplace(true);
+    }
+
+    static RestoreRequest.Builder step() {
+        return RestoreRequest.newBuilder().setRestoreId("restore-1");
+    }
+
+    /** Restores it, and returns for how long the restore had to wait. */
+    long restore(Registry target) {
+        return restore(target, begin());
+    }
+
+    long restore(Registry target, RestoreBegin.Builder begin) {
+        send(target, step().setBegin(begin));
+        send(target, step().setPart(RestorePart.newBuilder().setNumber(1).addAllRecords(records)));
+        RestoreRequest.Builder finish =
+                step().setFinish(RestoreFinish.newBuilder().setParts(1));
+        long waitMs = send(target, finish).getWaitMs();
+        if (waitMs > 0) {
+            target.nowMs += waitMs;
+            assertThat(send(target, finish).getWaitMs()).isZero();
+        }
+        return waitMs;
+    }
+
+    static RestoreResponse send(Registry target, RestoreRequest.Builder step) {
+        Registry.Answer answer = target.mutate(Registry.ROOT, step.build());
+        assertThat(answer.error()).isNull();
+        return (RestoreResponse) answer.response();
+    }
+
+    /** An empty registry into which it has been loaded for a recovery. */
+    Registry load(long nowMs) {
+        Registry registry = new Registry();
+        registry.nowMs = nowMs;
+        registry.atNewestLevel();
+        for (BackupPart.Builder part : List.of(
+                BackupPart.newBuilder().setHistory(BackupHistory.newBuilder().addAllEntries(entries)),
+                BackupPart.newBuilder().setRecords(BackupRecords.newBuilder().addAllRecords(records)),
+                BackupPart.newBuilder()
+                        .setCredentials(BackupCredentials.newBuilder().addAllHashes(hashes)))) {
+            assertThat(recover(registry, RecoverRequest.newBuilder().setLoad(part))
+                            .error())
+                    .isNull();
+        }
+        return registry;
+    }
+
+    RecoverFinish.Builder finish() {
+        return RecoverFinish.newBuilder().setCounters(counters);
+    }
+
+    static Registry.Answer finishRecovery(Registry registry, RecoverFinish.Builder finish) {
+        return recover(registry, RecoverRequest.newBuilder().setFinish(finish));
+    }
+
+    private static Registry.Answer recover(Registry registry, RecoverRequest.Builder step) {
+        return registry.apply(Commands.ofSystem(step.build(), "meshkit:recovery"));
+    }
+}
