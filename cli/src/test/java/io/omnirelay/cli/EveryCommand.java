@@ -59,6 +59,7 @@ final class EveryCommand {
             "quorum up --data FILE",
             "quorum down --data FILE",
             "quorum restart --data FILE",
+            "quorum recover --data FILE --from BACKUP --dry-run",
             "top",
             "quorum init --data FILE --host a",
             "quorum join n --data FILE --server localhost:1",

@@ -25,7 +25,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -41,7 +40,6 @@ class FirstMembersIT {
     private static final int BASE_PORT = TestPorts.base(3);
     private static final Duration LIFE = Duration.ofSeconds(100);
     private static final Duration CALL_INTERVAL = Duration.ofMillis(100);
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(180);
     private static final List<String> NODES = List.of("node-1", "node-2", "node-3");
 
     @TempDir
@@ -113,14 +111,6 @@ class FirstMembersIT {
                         && held(node, "server").equals(held(node, "raft")));
     }
 
-    private static void await(String what, java.util.function.BooleanSupplier holds) throws InterruptedException {
-        long start = System.nanoTime();
-        while (!holds.getAsBoolean()) {
-            assertThat(System.nanoTime() - start).as(what).isLessThan(LIMIT_NANOS);
-            Thread.sleep(200);
-        }
-    }
-
     @Test
     void firstCertificates_areRenewed_whileClientsCall_andTheQuorumOutlivesThem() throws Exception {
         Instant end = held("node-1", "raft").getNotAfter().toInstant();
@@ -129,10 +119,10 @@ class FirstMembersIT {
         AtomicBoolean enough = new AtomicBoolean();
         Thread caller = Thread.ofPlatform().start(() -> call(enough, calls, failures));
         try {
-            await("every first member has a certificate of the registry, for both ports", this::allRenewed);
-            await("the first ones have ended", () -> Instant.now().isAfter(end.plusSeconds(2)));
+            Eventually.holds("every first member has a certificate of the registry, for both ports", this::allRenewed);
+            Eventually.holds("the first ones have ended", () -> Instant.now().isAfter(end.plusSeconds(2)));
             int before = calls.get();
-            await("clients go on", () -> calls.get() > before + 20);
+            Eventually.holds("clients go on", () -> calls.get() > before + 20);
         } finally {
             enough.set(true);
             caller.join();

@@ -69,7 +69,23 @@ class RegionsIT {
         failOverAsPlanned();
         loseThePrimary();
         comeBack();
+        restoreThePrimary();
         part();
+    }
+
+    private void restoreThePrimary() throws Exception {
+        typed(0, "mesh snapshot save @primary.backup" + AT_US);
+        write("mistake", "");
+        until("mesh config get" + AT_EU, "mistake");
+        String restore = "mesh snapshot restore @primary.backup --replace --former @former.backup" + WHY;
+        assertThat(typed(6, restore + AT_EU)).contains("the primary is us");
+
+        typed(0, restore + AT_US);
+
+        until("mesh config get" + AT_EU, "fourth");
+        write("fifth", "");
+        until("mesh config get" + AT_EU, "fifth");
+        typed(0, "mesh replication verify");
     }
 
     private void start() throws Exception {

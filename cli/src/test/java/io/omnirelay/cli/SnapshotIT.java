@@ -2,6 +2,7 @@ package io.omnirelay.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.util.Timestamps;
 import io.meshkit.client.Informer;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.ServiceRegistration;
@@ -9,11 +10,15 @@ import io.meshkit.testkit.TestRegistry;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.WatchPeersRequest;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -227,8 +232,8 @@ class SnapshotIT {
         refused(new byte[0], 2, "is no backup");
         refused("apiVersion: meshkit.io/v1\nkind: Mesh\n".getBytes(StandardCharsets.UTF_8), 2, "is no backup");
         byte[] newer = whole.clone();
-        newer["MESHKIT BACKUP ".length()] = '2';
-        refused(newer, 2, "has format 2, and this version reads format 1");
+        newer["MESHKIT BACKUP ".length()] = '3';
+        refused(newer, 2, "has format 3, and this version reads formats 1 and 2");
         assertThat(peers(second)).isEmpty();
 
         Cli.Result missing = run(second, "mesh", "snapshot", "restore", "nowhere.backup");
@@ -261,11 +266,142 @@ class SnapshotIT {
                 .hasSize(3);
 
         done(first, "mesh", "snapshot", "save", backups.toString(), "--keep", "1d");
-        assertThat(files(backups)).hasSize(4);
+        assertThat(files(backups))
+                .filteredOn(name -> !name.endsWith(".unchanged"))
+                .hasSize(4);
         assertThat(done(first, "mesh", "snapshot", "status", backups.toString()))
                 .contains("ago");
         assertThat(run(first, "mesh", "snapshot", "status", backups.toString(), "--max-age", "1ms")
                         .exitCode())
                 .isEqualTo(1);
+
+        done(first, "mesh", "snapshot", "save", backups.toString(), "--keep", "1ms");
+        assertThat(files(backups)).filteredOn(name -> name.endsWith(".backup")).hasSize(1);
+        assertThat(backups.resolve("notes.txt")).exists();
+        done(first, "mesh", "snapshot", "verify", backups.toString());
+    }
+
+    @Test
+    void otherHistory_isPrunedOnlyOnRequest() throws Exception {
+        String backups = backups().toString();
+        done(first, "mesh", "peers", "register", "a");
+        String history = done(first, "mesh", "snapshot", "save", backups, "--json")
+                .replaceFirst("(?s).*\"history\": *\"(\\w+)\".*", "$1");
+        done(second, "mesh", "peers", "register", "x");
+        done(second, "mesh", "snapshot", "save", backups, "--keep", "1ms");
+
+        done(second, "mesh", "snapshot", "restore", backups, "--history", history, "--replace", "--former", former());
+        assertThat(peers(second)).containsExactly("a");
+
+        done(second, "mesh", "snapshot", "save", backups, "--keep", "1ms", "--prune-other-histories");
+        assertThat(run(second, "mesh", "snapshot", "restore", backups, "--history", history)
+                        .err())
+                .contains("have no history " + history);
+    }
+
+    private String former() {
+        return directory.resolve("former.backup").toString();
+    }
+
+    @Test
+    void status_goesByTheTimeInTheFile_andByWhatCanBeRestored() throws Exception {
+        Path backups = backups();
+        for (String peer : List.of("a", "b", "c")) {
+            done(first, "mesh", "peers", "register", peer);
+            done(first, "mesh", "snapshot", "save", backups.toString());
+        }
+        List<String> names = files(backups);
+        Files.setLastModifiedTime(
+                backups.resolve(names.getLast()), FileTime.from(Instant.now().plusSeconds(60)));
+        assertThat(run(first, "mesh", "snapshot", "status", backups.toString(), "--max-age", "1ms")
+                        .exitCode())
+                .isEqualTo(1);
+        assertThat(done(first, "mesh", "snapshot", "verify", backups.toString()))
+                .contains("match the content hash");
+
+        Files.delete(backups.resolve(names.get(1)));
+
+        for (String command : List.of("status", "verify")) {
+            Cli.Result result = run(first, "mesh", "snapshot", command, backups.toString());
+            assertThat(result.exitCode()).isEqualTo(1);
+            assertThat(result.err()).contains(names.getLast() + " cannot be restored");
+        }
+        assertThat(done(first, "mesh", "snapshot", "list", backups.toString()))
+                .contains(names.getFirst())
+                .doesNotContain(names.getLast());
+    }
+
+    @Test
+    void time_givesTheRecordsOfThen_andIsRefusedInAGap() throws Exception {
+        Path backups = backups();
+        List<String> times = new ArrayList<>();
+        for (String peer : List.of("a", "b", "c", "d")) {
+            done(first, "mesh", "peers", "register", peer);
+            times.add(Timestamps.toString(
+                    first.client().peers().get(peer).getMeta().getUpdatedAt()));
+            done(first, "mesh", "snapshot", "save", backups.toString());
+        }
+
+        done(second, "mesh", "snapshot", "restore", backups.toString(), "--time", times.get(2));
+        assertThat(peers(second)).containsExactly("a", "b", "c");
+
+        Files.delete(backups.resolve(files(backups).get(2)));
+        Cli.Result gap = run(second, "mesh", "snapshot", "restore", backups.toString(), "--time", times.get(2));
+        assertThat(gap.exitCode()).isEqualTo(2);
+        assertThat(gap.err()).contains("have a gap there");
+    }
+
+    @Test
+    void pipes_carryABackup() {
+        done(first, "mesh", "peers", "register", "a");
+        ByteArrayOutputStream piped = new ByteArrayOutputStream();
+        Cli cli =
+                new Cli(directory).with("OMNIRELAY_CONTEXT", first.clientYaml().toString());
+        assertThat(cli.runInto(piped, "mesh", "snapshot", "save", "-").exitCode())
+                .isZero();
+
+        cli.reading(piped.toByteArray())
+                .ok(
+                        "mesh",
+                        "snapshot",
+                        "restore",
+                        "-",
+                        "--context",
+                        second.clientYaml().toString());
+
+        assertThat(peers(second)).containsExactly("a");
+        Cli.Result cut = cli.reading(Arrays.copyOf(piped.toByteArray(), piped.size() - 9))
+                .run("mesh", "snapshot", "verify", "-");
+        assertThat(cut.err()).contains("standard input is damaged");
+        assertThat(cli.typing("").run("mesh", "snapshot", "save", "-").err()).contains("a backup is binary");
+    }
+
+    @Test
+    void revokedBinding_isNamed_andComesBackOnlyOnRequest() {
+        String backup = directory.resolve("all.backup").toString();
+        done(
+                first,
+                "mesh",
+                "access",
+                "bindings",
+                "grant",
+                "--id",
+                "former",
+                "--principal",
+                "jwt:x",
+                "--role",
+                "mesh.admin");
+        done(first, "mesh", "snapshot", "save", backup);
+        done(first, "mesh", "access", "bindings", "revoke", "former", "--yes");
+
+        assertThat(done(first, "mesh", "snapshot", "restore", backup, "--dry-run"))
+                .contains("not restored without --restore-access: binding former (mesh.admin for jwt:x)");
+        done(first, "mesh", "snapshot", "restore", backup);
+        assertThat(done(first, "mesh", "access", "bindings", "list")).doesNotContain("jwt:x");
+
+        assertThat(done(first, "mesh", "snapshot", "restore", backup, "--restore-access", "--dry-run"))
+                .contains("added: binding former");
+        done(first, "mesh", "snapshot", "restore", backup, "--restore-access");
+        assertThat(done(first, "mesh", "access", "bindings", "list")).contains("jwt:x");
     }
 }

@@ -10,6 +10,7 @@ public enum Check {
     LAG("A member that is behind answers late and cannot take over."),
     VERSION("Members of several versions work together only as long as an upgrade takes."),
     REPLICATION("Only a region that follows the primary can take over from it."),
+    RESTORE("Until a restore has finished, the registry refuses all other calls."),
     ACCESS("Somebody must be able to administer the registry."),
     CLOCK("Certificates, tokens and the times in the audit history go by the members' clocks."),
     CLOCK_SYNC("A clock that nobody corrects drifts away from the others."),

@@ -4,13 +4,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
-import io.meshkit.v1.CountAuditRequest;
 import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.GetAuditEntryRequest;
 import io.meshkit.v1.GetAuditEntryResponse;
 import io.meshkit.v1.ListAuditHeadsRequest;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.PageRequest;
+import io.omnirelay.cli.output.Details;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.OutputFile;
@@ -117,10 +117,12 @@ final class AuditCommand {
 
     @Command(description = "Counts the entries that are kept.")
     int count() {
-        return mesh.show(
-                AuditServiceGrpc.getCountAuditMethod(),
-                CountAuditRequest.getDefaultInstance(),
-                response -> response.toBuilder().clearReadInfo().build());
+        try (Session session = mesh.session()) {
+            CountAuditResponse count = AuditWalk.total(new AuditWalk(session).count());
+            mesh.print(
+                    count, () -> Details.print(count.toBuilder().clearReadInfo().build(), mesh.streams()));
+        }
+        return 0;
     }
 
     @Command(

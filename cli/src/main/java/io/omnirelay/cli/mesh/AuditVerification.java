@@ -99,7 +99,7 @@ final class AuditVerification {
         long to = claims.stream().mapToLong(Claim::revision).max().orElse(0);
         throwIfNobodyAnswered();
         CountAuditResponse count = walk.count();
-        long from = after == null ? Math.max(1, count.getOldestRevision()) : after.revision() + 1;
+        long from = after == null ? AuditWalk.beforeOldest(count) + 1 : after.revision() + 1;
         if (after != null && after.revision() > to) {
             throw GlobalOptions.invalid("--after", after.revision() + "=" + after.hex(), "a revision up to " + to);
         }

@@ -12,6 +12,8 @@ import io.meshkit.v1.ListAuditResponse;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.RevisionRange;
+import java.util.List;
 import java.util.function.Predicate;
 
 /**
@@ -39,13 +41,34 @@ final class AuditWalk {
         return count.getEntries() == 0 ? 0 : count.getOldestRevision() + count.getEntries() - 1;
     }
 
+    /** The revision before the oldest entry that is kept; the newest revision if none is kept. */
+    static long beforeOldest(CountAuditResponse count) {
+        if (count.getEntries() == 0) {
+            return count.getReadInfo().getRevision();
+        }
+        return (count.getEarlierCount() > 0 ? count.getEarlier(0).getFirst() : count.getOldestRevision()) - 1;
+    }
+
+    /** The count of all entries, including those from before a restore. */
+    static CountAuditResponse total(CountAuditResponse count) {
+        long earlier = count.getEarlierList().stream()
+                .mapToLong(range -> range.getLast() - range.getFirst() + 1)
+                .sum();
+        return earlier == 0
+                ? count
+                : count.toBuilder()
+                        .setEntries(count.getEntries() + earlier)
+                        .setOldestRevision(beforeOldest(count) + 1)
+                        .build();
+    }
+
     /** @param to inclusive; less than {@code from} if there are none */
     record Revisions(long from, long to) {}
 
     /** The revisions that are still kept and match the times of the filter. */
     Revisions within(ListAuditRequest filter, CountAuditResponse count) {
         long newest = newest(count);
-        long from = Math.max(1, count.getOldestRevision());
+        long from = beforeOldest(count) + 1;
         if (!filter.hasSince() && !filter.hasUntil()) {
             return new Revisions(from, newest);
         }
@@ -82,16 +105,17 @@ final class AuditWalk {
         while (next <= to) {
             ListAuditResponse page = page(next, to);
             if (page.getEntriesCount() == 0) {
-                throw missing(next);
+                requireSkipped(next, to);
+                return;
             }
             for (AuditEntry entry : page.getEntriesList()) {
                 if (entry.getRevision() != next) {
-                    throw missing(next);
+                    requireSkipped(next, entry.getRevision() - 1);
                 }
                 if (!reader.test(entry)) {
                     return;
                 }
-                next++;
+                next = entry.getRevision() + 1;
             }
         }
     }
@@ -110,8 +134,20 @@ final class AuditWalk {
         return session.client().call(list, request, session.settings());
     }
 
-    private RegistryException missing(long revision) {
-        long oldest = count().getOldestRevision();
+    /** Requires that the revisions never existed, because a restore or recovery has skipped them. */
+    private void requireSkipped(long first, long last) {
+        CountAuditResponse count = count();
+        List<RevisionRange> earlier = count.getEarlierList();
+        for (int i = 0; i < earlier.size(); i++) {
+            long next = i + 1 < earlier.size() ? earlier.get(i + 1).getFirst() : count.getOldestRevision();
+            if (earlier.get(i).getLast() < first && first <= last && last < next) {
+                return;
+            }
+        }
+        throw missing(first, beforeOldest(count) + 1);
+    }
+
+    private static RegistryException missing(long revision, long oldest) {
         return oldest > revision
                 ? RegistryException.of(
                         ErrorCode.COMPACTED,

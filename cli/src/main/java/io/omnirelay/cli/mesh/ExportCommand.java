@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.Region;
 import io.omnirelay.cli.file.MeshFile;
 import io.omnirelay.cli.file.RecordKind;
@@ -77,6 +78,12 @@ final class ExportCommand implements Callable<Integer> {
             }
             if (kinds.contains(RecordKind.BINDING)) {
                 regions = Regions.listIfAny(session).getRegionsList();
+            }
+            if (mesh.global().read().getLevel() == ReadLevel.READ_LEVEL_LOCAL) {
+                streams.err()
+                        .println(
+                                "note: an import starts fencing tokens and owner epochs at 1 again. To replace a quorum"
+                                        + " that has lost its majority, use: omnirelay quorum recover");
             }
             RecordVerbs verbs = new RecordVerbs(session.client(), session.settings(), session::reading);
             if (file == null) {

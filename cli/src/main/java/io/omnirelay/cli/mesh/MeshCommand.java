@@ -78,6 +78,8 @@ public final class MeshCommand {
                     RenewCommand.class,
                     RevokeCertificateCommand.class,
                     IssuingPoliciesCommand.class),
+            SnapshotCommand.class,
+            List.of(SnapshotRestoreCommand.class),
             ShardsCommand.class,
             List.of(RebalanceCommand.class),
             RebalanceCommand.class,

@@ -1,14 +1,9 @@
 package io.omnirelay.cli.mesh;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import picocli.CommandLine.Option;
 
 /** Options of every command that changes something. */
@@ -81,26 +76,8 @@ final class MutationFlags {
      * @throws RegistryException INVALID_REQUEST if nobody can be asked, or the answer differs
      */
     void confirm(String verb, String name, Streams streams) {
-        if (yes || changesNothing()) {
-            return;
-        }
-        if (!streams.inTerminal()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "not confirmed: " + verb + " " + name,
-                    "Nobody can be asked here: confirm with --yes, or look first with --dry-run.");
-        }
-        streams.err().print("Type " + name + " to " + verb + " it: ");
-        streams.flush();
-        String answer;
-        try {
-            answer = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-        if (answer == null || !answer.strip().equals(name)) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "not confirmed: " + verb + " " + name, "Nothing was changed.");
+        if (!yes && !changesNothing()) {
+            Confirmation.require(verb, name, streams);
         }
     }
 }

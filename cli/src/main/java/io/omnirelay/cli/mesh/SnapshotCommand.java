@@ -4,25 +4,24 @@ import com.google.protobuf.Struct;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.BackupEnd;
-import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.RestoreResponse;
-import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.output.FileTrouble;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.OutputFile;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupCheck;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
-import io.omnirelay.cli.snapshot.RestorePoint;
+import io.omnirelay.cli.snapshot.PointChoice;
+import io.omnirelay.cli.snapshot.SavedHistory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,7 +37,10 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class SnapshotCommand {
     /** Large registries take their time for a step. */
-    private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
+    static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
+
+    /** A backup that is dated further ahead than this was saved with a wrong clock, so its age is unknown. */
+    private static final Duration CLOCK_SLACK = Duration.ofMinutes(5);
 
     @ParentCommand
     MeshCommand mesh;
@@ -47,11 +49,12 @@ final class SnapshotCommand {
             description = {
                 "Saves the registry while it serves.",
                 "To a file: everything. To a directory: the first time everything, then what has happened"
-                        + " since, and everything again when the last full backup is old."
+                        + " since, and everything again when the last full backup is old or cannot be continued."
             },
-            footer = {"", "A backup holds no secret: neither tokens nor keys."})
+            footer = {"", "A backup holds the hashes of tokens, but neither tokens nor keys."})
     int save(
-            @Parameters(paramLabel = "FILE|DIR", description = "A directory must exist.") Path target,
+            @Parameters(paramLabel = "FILE|DIR", description = "A directory must exist. - is standard output.")
+                    Path target,
             @Option(
                             names = "--full-every",
                             paramLabel = "DURATION",
@@ -67,44 +70,56 @@ final class SnapshotCommand {
                     @Nullable
                     String keep,
             @Option(
+                            names = "--prune-other-histories",
+                            description =
+                                    "With --keep: also remove the last backups of other histories once they are that old.")
+                    boolean pruneOthers,
+            @Option(
                             names = "--bytes-per-second",
                             paramLabel = "N",
                             description = "Read no faster, counted before compression. Default: no limit.")
                     long bytesPerSecond) {
         Duration age = fullEvery == null ? Duration.ofDays(7) : GlobalOptions.duration("--full-every", fullEvery);
         Duration kept = keep == null ? null : GlobalOptions.duration("--keep", keep);
-        boolean isDirectory = Files.isDirectory(target);
+        boolean isStandardOutput = target.equals(BackupFolder.STANDARD_STREAM);
+        boolean isDirectory = !isStandardOutput && Files.isDirectory(target);
         if (!isDirectory && (fullEvery != null || keep != null)) {
             throw GlobalOptions.invalid(
                     fullEvery != null ? "--full-every" : "--keep",
                     String.valueOf(fullEvery != null ? fullEvery : keep),
                     "a directory that exists as the target: " + target + " is none");
         }
-        try (Session session = Session.ofOneRegion(mesh.global(), mesh.streams(), TIMEOUT_DEFAULT)) {
+        if (pruneOthers && kept == null) {
+            throw GlobalOptions.invalid("--prune-other-histories", "true", "--keep with it");
+        }
+        Streams streams = mesh.streams();
+        if (isStandardOutput && streams.outTerminal()) {
+            throw GlobalOptions.invalid("FILE|DIR", "-", "a pipe or a file as standard output: a backup is binary");
+        }
+        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
             SnapshotSaving saving = new SnapshotSaving(session, mesh, bytesPerSecond);
-            Optional<BackupFile> saved = isDirectory ? saving.next(target, age) : Optional.of(saving.full(target));
-            if (saved.isEmpty()) {
-                touch(BackupFolder.in(target));
-                mesh.streams().err().println("nothing has changed since the last backup");
+            // The output holds the backup alone, so nothing else is printed.
+            if (isStandardOutput || (target.equals(Path.of("/dev/stdout")) && !streams.outTerminal())) {
+                saving.toStream(streams.out());
+                return 0;
+            }
+            if (OutputFile.isStream(target)) {
+                OutputFile.write(target, saving::toStream);
+                return 0;
+            }
+            BackupFile saved = isDirectory ? saving.toDirectory(target, age) : saving.toFile(target);
+            if (saved.isUnchanged()) {
+                streams.err().println("nothing has changed since the last backup");
             } else {
-                SnapshotView.print(List.of(saved.get()), mesh.global().format(), mesh.streams());
+                SnapshotView.print(List.of(saved), mesh.global().format(), streams);
             }
             if (kept != null) {
+                Instant bound = Instant.ofEpochMilli(session.clock().nowMs()).minus(kept);
                 remove(BackupFolder.in(target)
-                        .before(Instant.ofEpochMilli(session.clock().nowMs()).minus(kept)));
+                        .obsolete(bound, pruneOthers ? saved.header().getHistoryId() : null));
             }
         }
         return 0;
-    }
-
-    /** Its time of change tells when the last backup was made, also if there was nothing to write. */
-    private static void touch(BackupFolder folder) {
-        try {
-            Files.setLastModifiedTime(folder.files().getLast().path(), FileTime.from(Instant.now()));
-        } catch (IOException e) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "cannot write the directory: " + FileTrouble.of(e), "", e);
-        }
     }
 
     private void remove(List<BackupFile> files) {
@@ -120,177 +135,93 @@ final class SnapshotCommand {
     }
 
     @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
-    @Command(description = "Lists the backups in a directory, and what they can restore.")
+    @Command(description = "Lists the backups that can be restored, and their revisions. Warns of all others.")
     int list(@Parameters(paramLabel = "FILE|DIR") Path source) {
-        BackupFolder folder = BackupFolder.open(source);
-        SnapshotView.print(folder.files(), mesh.global().format(), mesh.streams());
-        mesh.streams().err().println("To restore: " + RestorePoint.reach(folder.ofNewestQuorum()) + ".");
+        try (BackupFolder folder = open(source)) {
+            List<BackupFile> usable = new ArrayList<>();
+            for (SavedHistory history : folder.histories().reversed()) {
+                for (BackupFile file : history.files()) {
+                    if (!history.isRestorable(file)) {
+                        warn(PointChoice.problem(file));
+                    } else if (!file.isUnchanged()) {
+                        usable.add(file);
+                    }
+                }
+            }
+            folder.unreadable().forEach(problem -> warn(problem.detail().getMessage()));
+            SnapshotView.print(usable, mesh.global().format(), mesh.streams());
+            mesh.streams().err().println("To restore: " + folder.reach() + ".");
+        }
         return 0;
     }
 
     @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
     @Command(
-            description = "Tells how old the newest backup is; for monitoring.",
+            description = "Tells how old the newest backup is, and checks that it can be restored; for monitoring.",
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:It is young enough.", "1:It is older than --max-age."})
+            exitCodeList = {"0:It is young enough.", "1:It is older than --max-age, or cannot be restored."})
     int status(
             @Parameters(paramLabel = "FILE|DIR") Path source,
             @Option(names = "--max-age", paramLabel = "DURATION", description = "Default: 1d.") @Nullable
                     String maxAge) {
         Duration limit = maxAge == null ? Duration.ofDays(1) : GlobalOptions.duration("--max-age", maxAge);
-        BackupFile newest = BackupFolder.open(source).files().getLast();
-        Duration age = Duration.between(madeAt(newest), Instant.now());
+        try (BackupFolder folder = open(source)) {
+            folder.unreadable().forEach(problem -> warn(problem.detail().getMessage()));
+            SavedHistory history = folder.histories().getFirst();
+            BackupFile newest = history.newest();
+            if (!history.isRestorable(newest)) {
+                throw RegistryException.of(
+                        ErrorCode.CORRUPTION,
+                        PointChoice.problem(newest),
+                        "Save a new backup. The others hold " + folder.reach() + ".");
+            }
+            Duration age = Duration.between(newest.time(), Instant.now());
+            printAge(newest, Math.max(0, age.toSeconds()));
+            boolean isAhead = age.plus(CLOCK_SLACK).isNegative();
+            if (isAhead) {
+                warn("the backup is dated " + newest.time() + ", which is in the future: check the clocks");
+            }
+            return isAhead || age.compareTo(limit) > 0 ? 1 : 0;
+        }
+    }
+
+    private void printAge(BackupFile newest, long seconds) {
         Streams streams = mesh.streams();
-        long seconds = Math.max(0, age.toSeconds());
         if (mesh.global().format() == Format.TABLE) {
             streams.out()
-                    .println(SnapshotView.name(newest) + ": revision "
-                            + newest.header().getRevision() + ", saved " + Names.of(Durations.fromSeconds(seconds))
-                            + " ago");
+                    .println(SnapshotView.name(newest) + ": revision " + newest.revision() + ", saved "
+                            + Names.of(Durations.fromSeconds(seconds)) + " ago");
         } else {
             Struct fields = SnapshotView.fields(newest)
                     .putFields("ageSeconds", SnapshotView.number(seconds))
                     .build();
             SnapshotView.print(fields, mesh.global().format(), streams);
         }
-        return age.compareTo(limit) > 0 ? 1 : 0;
-    }
-
-    private static Instant madeAt(BackupFile file) {
-        try {
-            Instant saved = Instant.ofEpochSecond(file.header().getTime().getSeconds());
-            Instant touched = Files.getLastModifiedTime(file.path()).toInstant();
-            return touched.isAfter(saved) ? touched : saved;
-        } catch (IOException e) {
-            throw RegistryException.of(ErrorCode.INVALID_REQUEST, "cannot read " + FileTrouble.of(e), "", e);
-        }
     }
 
     @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
-    @Command(description = "Reads backups completely, and checks them.")
+    @Command(
+            description =
+                    "Checks every backup, rebuilds the records, and compares them with the registry's content hash.",
+            exitCodeListHeading = "Exit codes:%n",
+            exitCodeList = {"0:All is well.", "1:A file is damaged, or the newest backup cannot be restored."})
     int verify(@Parameters(paramLabel = "FILE|DIR") Path source) {
-        BackupFolder folder = BackupFolder.open(source);
-        for (BackupFile file : folder.files()) {
-            BackupEnd end = file.read(new BackupFile.Reader() {});
-            if (mesh.global().format() == Format.TABLE) {
-                mesh.streams()
-                        .out()
-                        .println(SnapshotView.name(file) + ": whole, " + end.getRecords() + " records, "
-                                + end.getEntries() + " entries of history");
-            } else {
-                Struct fields = SnapshotView.fields(file)
-                        .putFields("records", SnapshotView.number(end.getRecords()))
-                        .putFields("entries", SnapshotView.number(end.getEntries()))
-                        .build();
-                SnapshotView.print(fields, mesh.global().format(), mesh.streams());
-            }
+        try (BackupFolder folder = open(source)) {
+            List<BackupCheck> checks = BackupCheck.of(folder);
+            checks.forEach(check -> SnapshotView.print(check, mesh.global().format(), mesh.streams()));
+            folder.unreadable()
+                    .forEach(problem -> mesh.streams()
+                            .err()
+                            .println("error: " + Visible.line(problem.detail().getMessage())));
+            return folder.unreadable().isEmpty() && checks.stream().noneMatch(BackupCheck::isFailure) ? 0 : 1;
         }
-        return 0;
     }
 
-    @Without("--consistency")
-    @Command(
-            description = {
-                "Makes the registry what it was at the time of a backup.",
-                "While it runs, the registry answers nobody else. Clients that watch begin anew."
-            },
-            footer = {
-                "",
-                "Who may enter stays as it is: tokens, certificates and members of the backup do not come",
-                "back. Its roles and bindings are added to those that exist. Leaderships, workers and plans",
-                "are made anew by the processes that they belong to."
-            })
-    int restore(
-            @Parameters(paramLabel = "FILE|DIR") Path source,
-            @Option(names = "--revision", paramLabel = "N", description = "Default: the newest.") @Nullable
-                    Long revision,
-            @Option(
-                            names = "--time",
-                            paramLabel = "TIME",
-                            description = "The last revision until then: RFC 3339, or how long ago, for example 2h.")
-                    @Nullable
-                    String time,
-            @Option(
-                            names = "--replace",
-                            description = "Also if the registry holds records. They are saved to --former first.")
-                    boolean replace,
-            @Option(
-                            names = "--former",
-                            paramLabel = "FILE",
-                            description = "Where to. Default: before-restore-TIME.backup in this directory.")
-                    @Nullable
-                    Path former,
-            @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.") @Nullable
-                    String reason,
-            @Option(
-                            names = "--ticket",
-                            paramLabel = "TICKET",
-                            description = "The change ticket, for the audit history.")
-                    @Nullable
-                    String ticket,
-            @Option(
-                            names = "--request-approval",
-                            description = "Ask for the approval that a policy wants, instead of changing anything.")
-                    boolean requestApproval,
-            @Option(
-                            names = "--approval",
-                            paramLabel = "ID",
-                            description = "Under this approval, once it is given. Name the same --revision.")
-                    @Nullable
-                    String approval,
-            @Option(
-                            names = "--dry-run",
-                            description = "Check the backup, show what it would restore, and change nothing.")
-                    boolean dryRun) {
-        if (revision != null && time != null) {
-            throw GlobalOptions.invalid("--time", time, "either --revision or --time");
-        }
-        Streams streams = mesh.streams();
-        List<BackupFile> files = BackupFolder.open(source).ofNewestQuorum();
-        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
-            Long wanted = time == null
-                    ? revision
-                    : Long.valueOf(
-                            RestorePoint.revisionAt(files, session.clock().past("--time", time)));
-            RestorePoint point = RestorePoint.at(files, wanted);
-            // All of it is read once before anything changes.
-            point.records(record -> {});
-            String when = "as of revision " + point.revision() + ", " + Names.of(point.time());
-            MutationOptions options = MutationOptions.newBuilder()
-                    .setReason(Texts.of(reason))
-                    .setChangeTicket(Texts.of(ticket))
-                    .setRequestApproval(requestApproval)
-                    .setApprovalId(Texts.of(approval))
-                    .build();
-            SnapshotRestoring restoring = new SnapshotRestoring(session, streams, point, options);
-            boolean full = restoring.holdsRecords(point);
-            if (dryRun) {
-                streams.out()
-                        .println("dry run, would restore the records " + when
-                                + (full ? "; the registry holds records: they need --replace" : ""));
-                return 0;
-            }
-            if (requestApproval) {
-                mesh.shown(SnapshotServiceGrpc.getRestoreMethod(), restoring.begin(point, replace));
-                return 0;
-            }
-            if (full && replace) {
-                Path file = former == null
-                        ? Path.of("before-restore-" + session.clock().nowMs() / 1000 + ".backup")
-                        : former;
-                new SnapshotSaving(session, mesh, 0).full(file);
-                streams.err().println("The records of now are saved in " + file);
-            }
-            RestoreResponse answer = restoring.run(point, replace);
-            if (mesh.global().format() == Format.TABLE) {
-                streams.out()
-                        .println("restored " + answer.getRecords() + " records " + when
-                                + "; the registry is at revision "
-                                + answer.getResult().getRevision());
-            } else {
-                mesh.shown(SnapshotServiceGrpc.getRestoreMethod(), answer);
-            }
-        }
-        return 0;
+    BackupFolder open(Path source) {
+        return BackupFolder.open(source, mesh.streams().in());
+    }
+
+    private void warn(String text) {
+        mesh.streams().err().println("warning: " + Visible.line(text));
     }
 }

@@ -24,6 +24,8 @@ final class SnapshotRestoring {
 
     private final Session session;
     private final Progress progress;
+    private final RestorePoint point;
+    private final RestoreBegin begin;
     private final MutationOptions options;
     private final String id;
     private RestorePart.Builder part = RestorePart.newBuilder();
@@ -32,37 +34,30 @@ final class SnapshotRestoring {
     private long records;
 
     /** @param options reason, ticket and approval */
-    SnapshotRestoring(Session session, Streams streams, RestorePoint point, MutationOptions options) {
+    SnapshotRestoring(
+            Session session, Streams streams, RestorePoint point, RestoreBegin begin, MutationOptions options) {
         // The same for the same restore: an approval is for it, whoever types it again.
         this.id = point.clusterId() + "@" + point.revision();
         this.session = session;
         this.progress = new Progress(streams);
+        this.point = point;
+        this.begin = begin;
         this.options = options;
     }
 
-    private static RestoreBegin first(RestorePoint point, boolean replace) {
-        return RestoreBegin.newBuilder()
-                .setClusterId(point.clusterId())
-                .setRevision(point.revision())
-                .setTime(point.time())
-                .setReplace(replace)
-                .build();
+    /**
+     * What the registry would answer if it were allowed to replace its records. Changes nothing.
+     *
+     * @throws RegistryException if it would refuse even then
+     */
+    RestoreResponse preview() {
+        return dryRun(true);
     }
 
-    /** Whether the registry holds records that the restore would replace. Changes nothing. */
-    boolean holdsRecords(RestorePoint point) {
+    /** Whether the registry holds records that the restore would replace. Call it after {@link #preview}. */
+    boolean holdsRecords() {
         try {
-            var unused = session.call(
-                    SnapshotServiceGrpc.getRestoreMethod(),
-                    RestoreRequest.newBuilder()
-                            .setRestoreId("look")
-                            .setBegin(first(point, false))
-                            .build(),
-                    options.toBuilder()
-                            .clearRequestApproval()
-                            .clearApprovalId()
-                            .setDryRun(true)
-                            .build());
+            var unused = dryRun(false);
             return false;
         } catch (RegistryException e) {
             if (e.code() != ErrorCode.PRECONDITION_FAILED) {
@@ -72,22 +67,41 @@ final class SnapshotRestoring {
         }
     }
 
-    /** Begins the restore, or only asks for its approval. */
-    RestoreResponse begin(RestorePoint point, boolean replace) {
+    private RestoreResponse dryRun(boolean replace) {
         return session.call(
                 SnapshotServiceGrpc.getRestoreMethod(),
                 RestoreRequest.newBuilder()
                         .setRestoreId(id)
-                        .setBegin(first(point, replace))
+                        .setBegin(begin.toBuilder().setReplace(replace))
                         .build(),
+                options.toBuilder()
+                        .clearRequestApproval()
+                        .clearApprovalId()
+                        .setDryRun(true)
+                        .build());
+    }
+
+    /** Begins the restore, or only asks for its approval. */
+    RestoreResponse begin() {
+        return session.call(
+                SnapshotServiceGrpc.getRestoreMethod(),
+                RestoreRequest.newBuilder().setRestoreId(id).setBegin(begin).build(),
                 options);
     }
 
-    /** @return the answer to the last step */
-    RestoreResponse run(RestorePoint point, boolean replace) {
+    /**
+     * @param skipsGrants leaves the backup's roles and bindings out
+     * @return the answer to the last step
+     */
+    RestoreResponse run(boolean skipsGrants) {
         try {
-            var unused = begin(point, replace);
-            point.records(this::add);
+            var unused = begin();
+            point.records(record -> {
+                // A quorum below feature level 3 would take them.
+                if (!AccessChanges.isLink(record) && !(skipsGrants && AccessChanges.isGrant(record))) {
+                    add(record);
+                }
+            });
             flush();
             return finish();
         } finally {

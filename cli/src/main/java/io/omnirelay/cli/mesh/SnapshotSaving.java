@@ -1,286 +1,177 @@
 package io.omnirelay.cli.mesh;
 
-import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.BlockingWatch;
-import io.meshkit.client.WatchSettings;
-import io.meshkit.client.WatchSignal;
-import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.CountAuditResponse;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
-import io.meshkit.v1.RegistryRecord;
-import io.meshkit.v1.WatchOptions;
-import io.meshkit.v1.WatchRequest;
-import io.meshkit.v1.WatchResponse;
-import io.meshkit.v1.WatchStart;
+import io.omnirelay.cli.mesh.RegistryBackup.Start;
 import io.omnirelay.cli.output.OutputFile;
-import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupFolder;
-import io.omnirelay.cli.snapshot.BackupWriter;
-import java.io.IOException;
+import io.omnirelay.cli.snapshot.PointChoice;
+import io.omnirelay.cli.snapshot.SavedHistory;
 import java.io.PrintStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.LockSupport;
-import org.jspecify.annotations.Nullable;
+import java.util.UUID;
 
 /**
- * Reads the registry into a backup file: all records as of one revision, by a watch, and the history since the backup
- * before, or the history alone.
- *
- * <p>It takes what a node has to spare: the watch sends no faster than the file is written. Thread: one.
+ * Saves a backup to a file, a pipe or a directory. A file gets its name only after its records have been rebuilt and
+ * compared with the registry's content hash. Thread: one.
  */
 final class SnapshotSaving {
-    /** How often the records are read anew if the connection breaks: a part of them is of no use. */
     private static final int ATTEMPTS_MAX = 5;
 
-    private static final Duration SILENCE = Duration.ofSeconds(30);
-
     private final Session session;
-    private final AuditWalk walk;
-    private final Progress progress;
-    /** The only one to ask; null: any. */
-    private final @Nullable String node;
-
-    private final long bytesPerSecond;
-    private final long begunNanos = System.nanoTime();
-    private long bytes;
-    private long records;
+    private final Streams streams;
+    private final GetQuorumStatusResponse status;
+    private final RegistryBackup registry;
 
     /** @param bytesPerSecond before compression; 0: no limit */
     SnapshotSaving(Session session, MeshCommand mesh, long bytesPerSecond) {
         this.session = session;
-        this.walk = new AuditWalk(session);
-        this.progress = new Progress(mesh.streams());
-        this.node = mesh.global().node();
-        this.bytesPerSecond = bytesPerSecond;
+        this.streams = mesh.streams();
+        this.status =
+                session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
+        this.registry = new RegistryBackup(session, mesh, status.getClusterId(), bytesPerSecond);
     }
 
-    /** A full backup with the whole history. */
-    BackupFile full(Path file) {
+    /** Writes a full backup to a stream. What has been sent cannot be taken back, so there is only one attempt. */
+    void toStream(PrintStream out) {
         try {
-            return full(path -> file, oldestKept() - 1);
-        } finally {
-            progress.clear();
+            registry.writeFull(out, Start.ofNewHistory(0));
+        } catch (RecordScan.Interrupted e) {
+            throw e.reason();
         }
     }
 
-    /**
-     * The next backup of a directory. It is a full one if the last full one is too old, or if the history since the last
-     * backup is no longer kept, or does not lead from there to the records of today.
-     *
-     * @return empty if nothing has changed since the last backup
-     */
-    Optional<BackupFile> next(Path directory, Duration fullEvery) {
+    /** Writes a full backup with the whole history. */
+    BackupFile toFile(Path file) {
+        Path target = OutputFile.resolved(file);
+        Path fresh = target.resolveSibling("." + target.getFileName() + "." + UUID.randomUUID());
         try {
-            BackupFolder folder = BackupFolder.in(directory);
-            GetQuorumStatusResponse status = status();
-            List<BackupFile> own = folder.files().stream()
-                    .filter(file -> file.header().getClusterId().equals(status.getClusterId()))
-                    .toList();
-            BackupHeader last = own.isEmpty() ? null : own.getLast().header();
-            if (last == null
-                    || last.getRevision() > status.getRevision()
-                    || last.getRevision() + 1 < Math.max(oldestKept(), status.getLowWatermarkRevision())) {
-                return Optional.of(full(header -> directory.resolve(BackupFolder.name(header)), oldestKept() - 1));
-            }
-            if (isDue(own, fullEvery)) {
-                return Optional.of(full(header -> directory.resolve(BackupFolder.name(header)), last.getRevision()));
-            }
-            return more(directory, last.getRevision(), status);
+            full(fresh, file.toString(), Start.ofNewHistory(0));
+            OutputFile.move(fresh, target);
+            return BackupFile.open(file);
         } finally {
-            progress.clear();
+            var unused = fresh.toFile().delete();
         }
     }
 
-    private boolean isDue(List<BackupFile> own, Duration fullEvery) {
-        long newest = own.stream()
-                .filter(file -> file.header().getFull())
-                .mapToLong(file -> Timestamps.toMillis(file.header().getTime()))
-                .max()
-                .orElse(0);
-        return session.clock().nowMs() - newest >= fullEvery.toMillis();
-    }
-
-    private GetQuorumStatusResponse status() {
-        return session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
-    }
-
-    private long oldestKept() {
-        CountAuditResponse count = walk.count();
-        return Math.max(1, count.getOldestRevision());
-    }
-
-    private BackupHeader header(String clusterId, long revision, boolean full, long historyAfter) {
-        return BackupHeader.newBuilder()
-                .setClusterId(clusterId)
-                .setRevision(revision)
-                .setFull(full)
-                .setHistoryAfter(historyAfter)
-                .setTime(Timestamps.fromMillis(session.clock().nowMs()))
-                .build();
-    }
-
-    private Optional<BackupFile> more(Path directory, long after, GetQuorumStatusResponse status) {
-        long newest = AuditWalk.newest(walk.count());
-        if (newest <= after) {
-            return Optional.empty();
-        }
-        BackupHeader header = header(status.getClusterId(), newest, false, after);
-        Path file = directory.resolve(BackupFolder.name(header));
-        OutputFile.write(
-                file,
-                out -> written(out, () -> {
-                    BackupWriter writer = new BackupWriter(out, header);
-                    history(writer, out, after + 1, newest);
-                    writer.end();
-                }));
-        return Optional.of(BackupFile.open(file));
-    }
-
-    // ---- a full backup --------------------------------------------------------------------------------------
-
-    /** Where a file goes, which depends on its revision. */
-    private interface Place {
-        Path of(BackupHeader header);
-    }
-
-    /** The connection broke before all records had arrived. */
-    private static final class Broken extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-
-        private final RegistryException why;
-
-        Broken(RegistryException why) {
-            super(why);
-            this.why = why;
+    /** Adds the next backup to a directory. It is a full one unless it provably continues a restorable chain. */
+    BackupFile toDirectory(Path directory, Duration fullEvery) {
+        BackupFolder folder = BackupFolder.in(directory);
+        folder.unreadable().forEach(problem -> warn(problem.detail().getMessage()));
+        Path fresh = directory.resolve(".saving-" + UUID.randomUUID());
+        try {
+            Path target = BackupFolder.place(directory, next(folder, fresh, fullEvery));
+            OutputFile.move(fresh, target);
+            return BackupFile.open(target);
+        } finally {
+            var unused = fresh.toFile().delete();
         }
     }
 
-    private BackupFile full(Place place, long historyAfter) {
-        String clusterId = status().getClusterId();
+    private BackupFile next(BackupFolder folder, Path fresh, Duration fullEvery) {
+        for (SavedHistory history : folder.histories()) {
+            Optional<BackupFile> last = history.clusterId().equals(status.getClusterId())
+                    ? lastIntact(history).filter(this::isInRegistry)
+                    : Optional.empty();
+            if (last.isPresent()) {
+                return continuing(
+                        history, last.get(), Start.after(last.get(), folder.lastSequence()), fresh, fullEvery);
+            }
+        }
+        if (!folder.histories().isEmpty()) {
+            streams.err()
+                    .println("note: the registry's audit history does not continue any backup in the directory, so this"
+                            + " full backup starts a new history");
+        }
+        return full(fresh, nameOf(fresh), Start.ofNewHistory(folder.lastSequence()));
+    }
+
+    private Optional<BackupFile> lastIntact(SavedHistory history) {
+        for (BackupFile file : history.files().reversed()) {
+            if (file.isIntact()) {
+                return Optional.of(file);
+            }
+            warn(PointChoice.problem(file));
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the registry's history leads through the end of the file. */
+    private boolean isInRegistry(BackupFile file) {
+        return registry.hashAt(file.revision()).filter(file.endHash()::equals).isPresent();
+    }
+
+    private BackupFile continuing(SavedHistory history, BackupFile last, Start start, Path fresh, Duration fullEvery) {
+        List<BackupFile> chain = history.fromFull(last);
+        if (chain.isEmpty()) {
+            warn(PointChoice.problem(last) + "; saving a full backup");
+            // The whole audit history may cover the missing revisions.
+            return full(fresh, nameOf(fresh), start.from(-1));
+        }
+        long ageMs = session.clock().nowMs() - chain.getFirst().time().toEpochMilli();
+        boolean isDue = ageMs < 0 || ageMs >= fullEvery.toMillis() || !last.hasCurrentFormat();
+        if (!isDue) {
+            try {
+                OutputFile.write(fresh, nameOf(fresh), out -> registry.writeIncrement(out, start));
+                BackupFile increment = BackupFile.open(fresh, nameOf(fresh));
+                SavedHistory extended = history.with(increment);
+                // It is not restorable if the registry has been restored since the last backup.
+                if (extended.isRestorable(increment)) {
+                    extended.verify(increment);
+                    return increment;
+                }
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.CORRUPTION) {
+                    throw e;
+                }
+                warn(e.detail().getMessage() + "; saving a full backup");
+            }
+        }
+        return full(fresh, nameOf(fresh), start);
+    }
+
+    private BackupFile full(Path fresh, String name, Start first) {
+        Start start = first;
         for (int attempt = 1; ; attempt++) {
             try {
-                return attempt(clusterId, place, historyAfter);
-            } catch (Broken e) {
+                Start from = start;
+                OutputFile.write(fresh, name, out -> registry.writeFull(out, from));
+                BackupFile file = BackupFile.open(fresh, name);
+                if (!file.isIntact()) {
+                    throw file.damage().orElseThrow();
+                }
+                BackupFolder.alone(file).verify(file);
+                return file;
+            } catch (RecordScan.Interrupted e) {
                 if (attempt == ATTEMPTS_MAX) {
-                    throw e.why;
+                    throw e.reason();
                 }
-            }
-        }
-    }
-
-    private BackupFile attempt(String clusterId, Place place, long historyAfter) {
-        WatchRequest all = WatchRequest.newBuilder()
-                .setWatch(WatchOptions.newBuilder()
-                        .setStart(WatchStart.WATCH_START_INITIAL_STATE)
-                        .setUntilSynced(true))
-                .build();
-        records = 0;
-        try (BlockingWatch watch = session.client()
-                .blockingWatch(
-                        session.reading(all),
-                        WatchSettings.DEFAULT.withResync(false).withNode(node))) {
-            long revision = next(watch, false).getRevision();
-            BackupHeader header = header(clusterId, revision, true, Math.min(historyAfter, revision));
-            Path file = place.of(header);
-            OutputFile.write(
-                    file,
-                    out -> written(out, () -> {
-                        BackupWriter writer = new BackupWriter(out, header);
-                        for (WatchResponse message = next(watch, true);
-                                !message.hasSynced();
-                                message = next(watch, true)) {
-                            for (RegistryRecord record : message.getState().getRecordsList()) {
-                                writer.record(record);
-                            }
-                            records += message.getState().getRecordsCount();
-                            progress.show("saving: " + records + " records");
-                            pace(out, message.getSerializedSize());
-                        }
-                        history(writer, out, header.getHistoryAfter() + 1, revision);
-                        writer.end();
-                    }));
-            return BackupFile.open(file);
-        }
-    }
-
-    /** @param begun whether a part has arrived already */
-    private static WatchResponse next(BlockingWatch watch, boolean begun) {
-        try {
-            long giveUpNanos = System.nanoTime() + SILENCE.toNanos();
-            RegistryException trouble = null;
-            while (System.nanoTime() - giveUpNanos < 0) {
-                switch (watch.next(SILENCE)) {
-                    case WatchSignal.Received received
-                    when !received.message().hasBookmark() -> {
-                        return received.message();
-                    }
-                    case WatchSignal.Disconnected from -> {
-                        trouble = from.cause();
-                        if (begun) {
-                            throw new Broken(trouble);
-                        }
-                    }
-                    case null, default -> {}
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.COMPACTED || attempt == ATTEMPTS_MAX) {
+                    throw e;
                 }
-            }
-            throw trouble != null
-                    ? trouble
-                    : RegistryException.of(
-                            ErrorCode.DEADLINE_EXCEEDED,
-                            "the registry has sent nothing for " + SILENCE.toSeconds() + " s",
-                            "Look at it: omnirelay quorum status.");
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);
-        }
-    }
-
-    private void history(BackupWriter writer, PrintStream out, long from, long to) {
-        long all = to - from + 1;
-        walk.each(from, to, entry -> {
-            written(out, () -> writer.entry(entry));
-            progress.show("saving history", entry.getRevision() - from + 1, all);
-            pace(out, entry.getSerializedSize());
-            return true;
-        });
-    }
-
-    // ---- the file -------------------------------------------------------------------------------------------
-
-    private interface Step {
-        void run() throws IOException;
-    }
-
-    /** The stream notes its failure, which its owner reports. */
-    private static void written(PrintStream out, Step step) {
-        try {
-            step.run();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void pace(PrintStream out, long more) {
-        bytes += more;
-        if (out.checkError()) {
-            // A full disk: go no further. The reason is with the stream's owner.
-            throw new UncheckedIOException(new IOException("the file cannot be written"));
-        }
-        if (bytesPerSecond > 0) {
-            double dueNanos = bytes * 1e9 / bytesPerSecond;
-            long aheadNanos = (long) dueNanos - (System.nanoTime() - begunNanos);
-            if (aheadNanos > 0) {
-                LockSupport.parkNanos(aheadNanos);
+                // A busy registry removes its oldest entries all the time, so start further ahead of it.
+                CountAuditResponse count = new AuditWalk(session).count();
+                start = start.from(count.getOldestRevision() + count.getEntries() * attempt / (2 * ATTEMPTS_MAX));
             }
         }
+    }
+
+    private static String nameOf(Path fresh) {
+        return "the new backup in " + fresh.toAbsolutePath().getParent();
+    }
+
+    private void warn(String text) {
+        streams.err().println("warning: " + Visible.line(text));
     }
 }

@@ -7,7 +7,10 @@ import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupCheck;
 import io.omnirelay.cli.snapshot.BackupFile;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Shows backup files: to people as a table, to programs as one object a line or document. */
@@ -18,17 +21,18 @@ final class SnapshotView {
             .number("REVISION", file -> file.header().getRevision())
             .text("TIME", file -> Names.of(file.header().getTime()))
             .number("BYTES", BackupFile::sizeBytes)
+            .text("HISTORY", file -> file.header().getHistoryId())
             .text("QUORUM", file -> file.header().getClusterId())
             .build();
 
     private SnapshotView() {}
 
     static String name(BackupFile file) {
-        return String.valueOf(file.path().getFileName());
+        return String.valueOf(Path.of(file.name()).getFileName());
     }
 
     private static String kind(BackupFile file) {
-        return file.header().getFull() ? "full" : "more";
+        return file.header().getFull() ? "full" : file.isUnchanged() ? "unchanged" : "more";
     }
 
     static void print(List<BackupFile> files, Format format, Streams streams) {
@@ -50,12 +54,35 @@ final class SnapshotView {
 
     static Struct.Builder fields(BackupFile file) {
         return Struct.newBuilder()
-                .putFields("file", text(file.path().toString()))
+                .putFields("file", text(file.name()))
                 .putFields("kind", text(kind(file)))
                 .putFields("revision", text(Long.toString(file.header().getRevision())))
                 .putFields("time", text(Names.of(file.header().getTime())))
                 .putFields("bytes", number(file.sizeBytes()))
+                .putFields("history", text(file.header().getHistoryId()))
                 .putFields("quorum", text(file.header().getClusterId()));
+    }
+
+    static void print(BackupCheck check, Format format, Streams streams) {
+        BackupFile file = check.file();
+        String problem = check.problem();
+        if (problem != null) {
+            streams.err().println((check.isFailure() ? "error: " : "warning: ") + Visible.line(problem));
+        } else if (format == Format.TABLE) {
+            streams.out()
+                    .println(name(file) + ": whole, " + file.end().getRecords() + " records, "
+                            + file.end().getEntries() + " entries of history"
+                            + (check.isCompared() ? "; the rebuilt records match the content hash" : ""));
+        } else {
+            Struct fields = fields(file)
+                    .putFields("records", number(file.end().getRecords()))
+                    .putFields("entries", number(file.end().getEntries()))
+                    .putFields(
+                            "contentCompared",
+                            Value.newBuilder().setBoolValue(check.isCompared()).build())
+                    .build();
+            print(fields, format, streams);
+        }
     }
 
     static Value number(double value) {

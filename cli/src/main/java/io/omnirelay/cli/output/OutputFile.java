@@ -26,8 +26,13 @@ public final class OutputFile {
      * @throws RegistryException INVALID_REQUEST if the file cannot be written
      */
     public static void write(Path file, Consumer<PrintStream> content) {
+        write(file, file.toString(), content);
+    }
+
+    /** @param name of the file in messages */
+    public static void write(Path file, String name, Consumer<PrintStream> content) {
         try {
-            Path target = Files.exists(file) ? file.toRealPath() : file.toAbsolutePath();
+            Path target = resolved(file);
             if (Files.exists(target) && !Files.isRegularFile(target)) {
                 // A pipe or a device cannot be replaced.
                 fill(target, content);
@@ -37,17 +42,57 @@ public final class OutputFile {
                     + ProcessHandle.current().pid());
             try {
                 fill(fresh, content);
-                keepMode(target, fresh);
-                Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+                replace(target, fresh);
             } finally {
                 Files.deleteIfExists(fresh);
             }
         } catch (IOException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    "cannot write " + file + ": " + FileTrouble.reason(e),
+                    "cannot write " + name + ": " + FileTrouble.reason(e),
                     "What was there before is unchanged.",
                     e);
+        }
+    }
+
+    /**
+     * Gives a complete file its final name, durably. A file of that name is replaced.
+     *
+     * @throws RegistryException INVALID_REQUEST if that fails
+     */
+    public static void move(Path fresh, Path target) {
+        try {
+            replace(target, fresh);
+            syncDirectoryOf(target);
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "cannot write " + target + ": " + FileTrouble.reason(e), "", e);
+        }
+    }
+
+    private static void replace(Path target, Path fresh) throws IOException {
+        keepMode(target, fresh);
+        Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static void syncDirectoryOf(Path file) throws IOException {
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
+            directory.force(true);
+        }
+    }
+
+    /** Whether the path is a pipe or a device, which is written in place. */
+    public static boolean isStream(Path file) {
+        return Files.exists(file) && !Files.isRegularFile(file) && !Files.isDirectory(file);
+    }
+
+    /** The file that a link leads to, or else the absolute path. */
+    public static Path resolved(Path file) {
+        try {
+            return file.toRealPath();
+        } catch (IOException e) {
+            // It does not exist yet, or it is a pipe such as /dev/stdout, which has no path.
+            return file.toAbsolutePath();
         }
     }
 
@@ -65,9 +110,7 @@ public final class OutputFile {
                 Files.delete(file);
                 throw e;
             }
-            try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent())) {
-                directory.force(true);
-            }
+            syncDirectoryOf(file);
         } catch (FileAlreadyExistsException e) {
             throw RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " exists already", "Name a new file.", e);
         } catch (IOException e) {

@@ -144,12 +144,13 @@ public final class DoctorCommand implements Callable<Integer> {
                     .map(Seen::status)
                     .flatMap(status -> status == null ? Stream.empty() : status.getWarningsList().stream())
                     .distinct()
-                    .forEach(warning -> findings.add(Check.ACCESS.warning("quorum", warning, "")));
+                    .forEach(warning -> findings.add(
+                            (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
             udp(session, view);
-            if (view.ready()) {
+            if (view.serves()) {
                 regions(session);
             }
-            return view.ready();
+            return view.serves();
         }
     }
 

@@ -52,7 +52,7 @@ final class InitCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        check();
+        check(hosts, sharedHosts, basePort);
         Layout layout = quorum.newLayout();
         if (QuorumFiles.exist(layout)) {
             throw RegistryException.of(
@@ -67,7 +67,7 @@ final class InitCommand implements Callable<Integer> {
         return 0;
     }
 
-    private void check() {
+    static void check(List<String> hosts, List<String> sharedHosts, int basePort) {
         if (hosts.size() > 7 || hosts.size() % 2 == 0) {
             throw invalid("--host: " + hosts.size() + " hosts do not fit", "Give 1, 3, 5 or 7.");
         }

@@ -45,8 +45,12 @@ record Layout(Path directory) {
         return directory.resolve("admin.token");
     }
 
+    Path tls() {
+        return directory.resolve("tls");
+    }
+
     Path tls(String file) {
-        return directory.resolve("tls").resolve(file);
+        return tls().resolve(file);
     }
 
     Path lock() {

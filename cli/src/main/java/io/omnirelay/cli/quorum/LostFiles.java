@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.GeneralSecurityException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
@@ -32,8 +30,7 @@ record LostFiles(Layout layout) {
             return List.of();
         }
         String example = Files.readString(layout.config(present.get(0)));
-        if (!Stream.of(NODE, LISTEN, CLUSTER)
-                .allMatch(line -> line.matcher(example).find())) {
+        if (!isModel(example)) {
             return List.of();
         }
         return MEMBER.matcher(example)
@@ -41,6 +38,18 @@ record LostFiles(Layout layout) {
                 .map(LostFiles::spec)
                 .filter(node -> !present.contains(node.node()))
                 .toList();
+    }
+
+    /** Whether the configuration still has the lines that {@link #configOf} replaces. */
+    static boolean isModel(String config) {
+        return Stream.of(NODE, LISTEN, CLUSTER)
+                .allMatch(line -> line.matcher(config).find());
+    }
+
+    /** The model's configuration with the node's id and ports. */
+    static String configOf(NodeSpec node, String model) {
+        String named = NODE.matcher(model).replaceFirst("node: {id: " + node.node() + ", data-dir: data, ");
+        return LISTEN.matcher(named).replaceFirst("listen: {" + NodeYaml.ports(node) + "}");
     }
 
     private static NodeSpec spec(MatchResult member) {
@@ -55,25 +64,22 @@ record LostFiles(Layout layout) {
         Path tls = fresh.resolve("tls");
         SecretFiles.createDirectories(tls);
         SecretFiles.createDirectories(fresh.resolve("log"));
-        for (Path shared : shared(layout.node(model).resolve("tls"))) {
-            SecretFiles.write(tls.resolve(shared.getFileName()), Files.readString(shared));
-        }
+        copyShared(layout.node(model).resolve("tls"), tls);
         String example = Files.readString(layout.config(model));
         QuorumFiles.certify(tls, node, List.of(), clusterId(example), authority("ca"), authority("raft-ca"));
-        String named = NODE.matcher(example).replaceFirst("node: {id: " + node.node() + ", data-dir: data, ");
-        SecretFiles.write(
-                fresh.resolve("server.yaml"),
-                LISTEN.matcher(named).replaceFirst("listen: {" + NodeYaml.ports(node) + "}"));
+        SecretFiles.write(fresh.resolve("server.yaml"), configOf(node, example));
         Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
     }
 
-    /** The files that all nodes share: trusted certificates, and the authorities that issue new ones. */
-    private static List<Path> shared(Path tls) throws IOException {
-        try (Stream<Path> files = Files.list(tls)) {
-            List<Path> shared = new ArrayList<>(files.toList());
-            // What begins with a dot belongs to the model's own certificate, once it has been renewed.
-            shared.removeIf(file -> file.getFileName().toString().matches("(server|raft)\\.(pem|key)|\\..*"));
-            return shared;
+    /** Copies the files that all nodes share: trusted certificates, and the authorities that issue new ones. */
+    static void copyShared(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                // What begins with a dot belongs to the model's own certificate, once it has been renewed.
+                if (!file.getFileName().toString().matches("(server|raft)\\.(pem|key)|\\..*")) {
+                    SecretFiles.write(to.resolve(file.getFileName()), Files.readString(file));
+                }
+            }
         }
     }
 
@@ -87,11 +93,6 @@ record LostFiles(Layout layout) {
 
     /** One whose key is kept here: {@code ca} or {@code raft-ca}. */
     CertificateAuthority authority(String name) throws IOException {
-        try {
-            return CertificateAuthority.load(
-                    Files.readString(layout.tls(name + ".pem")), Files.readString(layout.tls(name + ".key")));
-        } catch (GeneralSecurityException e) {
-            throw new IOException(layout.tls(name + ".key") + " cannot be used: " + e.getMessage(), e);
-        }
+        return Issuers.authority(layout.tls(), name);
     }
 }

@@ -8,6 +8,7 @@ import io.omnirelay.cli.MeantQuorum.By;
 import io.omnirelay.cli.StateDirectory;
 import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.output.ShellWord;
 import io.omnirelay.cli.output.Streams;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ public final class QuorumCommand {
             MemberJoinCommand.class,
             DownCommand.class,
             RestartCommand.class,
+            RecoverCommand.class,
             StatusCommand.class,
             HashCommand.class,
             TransferLeadershipCommand.class,
@@ -118,10 +120,7 @@ public final class QuorumCommand {
         MeantQuorum unnamed = MeantQuorum.unnamed(streams);
         return unnamed.by() == By.DEFAULT && MeantQuorum.isSame(unnamed.directory(), layout.directory())
                 ? "omnirelay quorum up"
-                : "omnirelay quorum up --data "
-                        + (directory.matches("[\\w/.,:@%+-]+")
-                                ? directory
-                                : "'" + directory.replace("'", "'\\''") + "'");
+                : "omnirelay quorum up --data " + ShellWord.of(directory);
     }
 
     /** The quorum of {@link #session()}. */

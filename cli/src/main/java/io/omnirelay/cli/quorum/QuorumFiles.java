@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  * one administrator. They appear all at once, or not at all.
  */
 final class QuorumFiles {
-    private static final Duration CA_VALIDITY = Duration.ofDays(3650);
+    static final Duration CA_VALIDITY = Duration.ofDays(3650);
     /** Of certificates; members renew theirs before. */
     static final Duration VALIDITY = Duration.ofDays(825);
 
@@ -137,7 +137,7 @@ final class QuorumFiles {
         }
     }
 
-    private static void delete(Path tree) throws IOException {
+    static void delete(Path tree) throws IOException {
         if (!Files.exists(tree)) {
             return;
         }
@@ -151,8 +151,8 @@ final class QuorumFiles {
     private String writeAll() throws IOException {
         CertificateAuthority clientCa = QuorumAuthority.CLIENTS.create(clusterId, CA_VALIDITY);
         CertificateAuthority raftCa = QuorumAuthority.FIRST_MEMBERS.create(clusterId, CA_VALIDITY);
-        CertificateAuthority workloadCa = QuorumAuthority.WORKLOADS.create(clusterId, CA_VALIDITY);
-        CertificateAuthority memberCa = QuorumAuthority.MEMBERS.create(clusterId, CA_VALIDITY);
+        Issuers issuers = Issuers.create(clusterId);
+        CertificateAuthority memberCa = issuers.members();
         // Clients trust joined members as servers, and members trust each other; nobody trusts them as clients.
         write(
                 layout.tls("ca.pem"),
@@ -162,9 +162,10 @@ final class QuorumFiles {
                 layout.tls("raft-ca.pem"),
                 raftCa.root().certificatePem() + memberCa.root().certificatePem());
         write(layout.tls("raft-ca.key"), raftCa.root().privateKeyPem());
+        issuers.keep(layout);
         for (NodeSpec node : nodes) {
             writeNode(node, clientCa, raftCa);
-            writeIssuers(node, clientCa, workloadCa, memberCa);
+            issuers.give(layout.node(node.node()).resolve("tls"), clientCa);
         }
         return writeAdmin(clientCa);
     }
@@ -203,26 +204,15 @@ final class QuorumFiles {
         write(tls.resolve("raft.key"), raft.privateKeyPem());
     }
 
-    /** Each node has the keys of the workload CA and the member CA, so every one of them can accept joins. */
-    private void writeIssuers(
-            NodeSpec node,
-            CertificateAuthority clientCa,
-            CertificateAuthority workloadCa,
-            CertificateAuthority memberCa)
-            throws IOException {
-        Path tls = layout.node(node.node()).resolve("tls");
-        write(tls.resolve("issuer.pem"), workloadCa.root().certificatePem());
-        write(tls.resolve("issuer.key"), workloadCa.root().privateKeyPem());
-        write(tls.resolve("member-issuer.pem"), memberCa.root().certificatePem());
-        write(tls.resolve("member-issuer.key"), memberCa.root().privateKeyPem());
-        write(
-                tls.resolve("client-ca.pem"),
-                clientCa.root().certificatePem() + workloadCa.root().certificatePem());
-    }
-
     /** The SPIFFE id of a quorum's first administrator. */
     static String administrator(String clusterId) {
         return "spiffe://" + clusterId + "/operator/admin";
+    }
+
+    /** The access file that names the first administrator by its certificate. */
+    static String accessFile(String clusterId) {
+        return "# Who may do what. A token is kept only as the SHA-256 of its text.\nprincipals:\n"
+                + "  - name: admin\n    scopes: [mesh.admin]\n    spiffe: \"" + administrator(clusterId) + "\"\n";
     }
 
     private String writeAdmin(CertificateAuthority clientCa) throws IOException {
@@ -234,11 +224,7 @@ final class QuorumFiles {
         new SecureRandom().nextBytes(random);
         String token = "mkr_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
         write(layout.adminToken(), token + "\n");
-        write(
-                layout.accessYaml(),
-                "# Who may do what. A token is kept only as the SHA-256 of its text.\nprincipals:\n"
-                        + "  - name: admin\n    scopes: [mesh.admin]\n    spiffe: \"" + spiffeId
-                        + "\"\n    token-sha256: " + sha256(token) + "\n");
+        write(layout.accessYaml(), accessFile(clusterId) + "    token-sha256: " + sha256(token) + "\n");
         ClientContext context = new ClientContext(
                 quorumName,
                 clusterId,
@@ -260,7 +246,7 @@ final class QuorumFiles {
         }
     }
 
-    private static void write(Path file, String text) throws IOException {
+    static void write(Path file, String text) throws IOException {
         SecretFiles.createDirectories(Layout.directoryOf(file));
         SecretFiles.write(file, text);
     }

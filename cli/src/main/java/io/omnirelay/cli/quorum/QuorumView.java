@@ -87,6 +87,18 @@ record QuorumView(List<Seen> nodes, Set<String> removed) {
         return !leader.isEmpty() && agreeing > judged.size() / 2;
     }
 
+    /** Whether a restore keeps the registry closed. The members are ready all the same, so that it can be finished. */
+    boolean isRestoring() {
+        return nodes.stream()
+                .anyMatch(seen ->
+                        seen.ready() && seen.status() != null && seen.status().getRestoreInProgress());
+    }
+
+    /** Whether clients are answered. */
+    boolean serves() {
+        return ready() && !isRestoring();
+    }
+
     /** What can be said about the members that answered. */
     List<Finding> findings() {
         List<MemberFacts> members = new ArrayList<>();

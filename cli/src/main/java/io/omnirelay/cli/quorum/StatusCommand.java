@@ -23,7 +23,10 @@ import picocli.CommandLine.ParentCommand;
         name = "status",
         description = "Shows each member of the quorum as it sees itself, also one that client.yaml does not name.",
         exitCodeListHeading = "Exit code:%n",
-        exitCodeList = {"0:A majority is ready and agrees on its leader.", "9:It is not."})
+        exitCodeList = {
+            "0:A majority is ready and agrees on its leader.",
+            "9:It is not, or a restore keeps the registry closed."
+        })
 @Without("--consistency")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class StatusCommand implements Callable<Integer> {
@@ -45,7 +48,7 @@ final class StatusCommand implements Callable<Integer> {
             Path clientYaml = meant.clientYaml().toAbsolutePath().normalize();
             Layout layout = Layout.of(meant.directory());
             QuorumView view = ask(layout, poll);
-            boolean ready = view.ready();
+            boolean ready = view.serves();
             StatusView.print(only(quorum.global().node(), view), ready, format, quorum.streams());
             if (format == Format.TABLE && quorum.global().node() == null) {
                 StatusView.compare(
@@ -72,7 +75,7 @@ final class StatusCommand implements Callable<Integer> {
             }
         });
         StatusView.print(views, format, quorum.streams());
-        return views.values().stream().allMatch(QuorumView::ready) ? 0 : ErrorCode.NO_QUORUM.exitCode();
+        return views.values().stream().allMatch(QuorumView::serves) ? 0 : ErrorCode.NO_QUORUM.exitCode();
     }
 
     private static QuorumView only(@Nullable String node, QuorumView view) {

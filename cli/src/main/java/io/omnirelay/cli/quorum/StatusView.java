@@ -89,7 +89,7 @@ final class StatusView {
         view.nodes().stream()
                 .flatMap(seen -> seen.status() == null ? Stream.empty() : seen.status().getWarningsList().stream())
                 .distinct()
-                .forEach(warning -> streams.out().println("warning: " + warning));
+                .forEach(warning -> streams.out().println("warning: " + Visible.line(warning)));
         hints.stream().filter(hint -> !hint.isEmpty()).forEach(streams.out()::println);
     }
 

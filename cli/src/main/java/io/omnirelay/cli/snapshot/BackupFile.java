@@ -1,41 +1,52 @@
 package io.omnirelay.cli.snapshot;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import io.meshkit.api.ErrorCode;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.AuditChain;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.BackupEnd;
 import io.meshkit.v1.BackupHeader;
-import io.meshkit.v1.BackupPart;
+import io.meshkit.v1.CredentialHash;
+import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RegistryRecord;
-import io.omnirelay.cli.output.FileTrouble;
-import java.io.BufferedInputStream;
-import java.io.EOFException;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.DigestInputStream;
-import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.zip.GZIPInputStream;
-import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
 
-/** One backup file. Its header has been read. */
-public record BackupFile(Path path, BackupHeader header, long sizeBytes) {
-    static final String MAGIC = "MESHKIT BACKUP ";
-    static final int FORMAT = 1;
+/** One backup file. Its header is read at once, and its content when something depends on it. Thread: one. */
+public final class BackupFile {
+    /** The verbs that replace records without listing the changes in their audit entries. */
+    private static final Set<String> REPLACING_VERBS = Set.of("Restore", "Recover");
 
-    private static final int LINE_BYTES_MAX = 32;
-    private static final Pattern LINE = Pattern.compile(MAGIC + "([0-9]{1,9})");
+    private final Path path;
+    private final String name;
+    private final int format;
+    private final BackupHeader header;
+    private final long sizeBytes;
+    private @Nullable Scan scan;
 
     /** Receives the content of a file, in its order. */
     public interface Reader {
         default void record(RegistryRecord record) {}
 
+        default void credential(CredentialHash hash) {}
+
         default void entry(AuditEntry entry) {}
+    }
+
+    private BackupFile(Path path, String name, BackupReader.Start start, long sizeBytes) {
+        this.path = path;
+        this.name = name;
+        this.format = start.format();
+        this.header = format == 1 ? completed(start.header()) : start.header();
+        this.sizeBytes = sizeBytes;
     }
 
     /**
@@ -44,13 +55,66 @@ public record BackupFile(Path path, BackupHeader header, long sizeBytes) {
      * @throws RegistryException INVALID_REQUEST if the file is no backup, or cannot be read; CORRUPTION if it is damaged
      */
     public static BackupFile open(Path path) {
-        BackupHeader[] header = new BackupHeader[1];
-        with(path, in -> header[0] = header(path, in));
+        return open(path, path.toString());
+    }
+
+    /** @param name of a temporary file's source or target, for messages */
+    public static BackupFile open(Path path, String name) {
         try {
-            return new BackupFile(path, header[0], Files.size(path));
+            return new BackupFile(path, name, new BackupReader(path, name).start(), Files.size(path));
         } catch (IOException e) {
-            throw unreadable(path, e);
+            throw BackupReader.unreadable(name, e);
         }
+    }
+
+    /** All files of a quorum in format 1 count as one history. Their hashes still decide which continues which. */
+    private static BackupHeader completed(BackupHeader header) {
+        String cluster = header.getClusterId();
+        return header.toBuilder()
+                .setHistoryId(cluster.substring(0, Math.min(8, cluster.length())))
+                .setSequence(Timestamps.toMillis(header.getTime()))
+                .setCounters(RegistryCounters.newBuilder()
+                        .setRevision(header.getRevision())
+                        .setTime(header.getTime()))
+                .build();
+    }
+
+    static boolean replacesRecords(AuditEntry entry) {
+        return REPLACING_VERBS.contains(entry.getVerb());
+    }
+
+    public Path path() {
+        return path;
+    }
+
+    /** The file as messages name it. */
+    public String name() {
+        return name;
+    }
+
+    public boolean hasCurrentFormat() {
+        return format == BackupReader.FORMAT;
+    }
+
+    public BackupHeader header() {
+        return header;
+    }
+
+    public long revision() {
+        return header.getRevision();
+    }
+
+    public long sizeBytes() {
+        return sizeBytes;
+    }
+
+    public Instant time() {
+        return Instant.ofEpochMilli(Timestamps.toMillis(header.getTime()));
+    }
+
+    /** Whether the file only records that nothing had changed since the file before it. */
+    public boolean isUnchanged() {
+        return !header.getFull() && header.getHistoryAfter() == header.getRevision();
     }
 
     /**
@@ -59,120 +123,102 @@ public record BackupFile(Path path, BackupHeader header, long sizeBytes) {
      * @throws RegistryException as {@link #open}
      */
     public BackupEnd read(Reader reader) {
-        BackupEnd[] end = new BackupEnd[1];
-        with(path, in -> end[0] = read(in, reader));
-        return end[0];
-    }
-
-    private BackupEnd read(DigestInputStream in, Reader reader) throws IOException {
-        header(path, in);
-        MessageDigest digest = in.getMessageDigest();
-        long records = 0;
-        long revision = header.getHistoryAfter();
-        while (true) {
-            byte[] before = Sha256.soFar(digest);
-            BackupPart part = BackupPart.parseDelimitedFrom(in);
-            if (part == null) {
-                throw new EOFException();
-            }
-            switch (part.getPartCase()) {
-                case RECORDS -> {
-                    records += part.getRecords().getRecordsCount();
-                    part.getRecords().getRecordsList().forEach(reader::record);
-                }
-                case HISTORY -> {
-                    for (AuditEntry entry : part.getHistory().getEntriesList()) {
-                        if (entry.getRevision() != ++revision) {
-                            throw damaged(path, "revision " + revision + " is missing in its history");
-                        }
-                        reader.entry(entry);
-                    }
-                }
-                case END -> {
-                    BackupEnd end = part.getEnd();
-                    if (!MessageDigest.isEqual(before, end.getSha256().toByteArray())
-                            || end.getRecords() != records
-                            || revision != header.getRevision()) {
-                        throw damaged(path, "its content does not match its checksum");
-                    }
-                    if (in.read() >= 0) {
-                        throw damaged(path, "something follows its end");
-                    }
-                    return end;
-                }
-                case HEADER, PART_NOT_SET -> throw damaged(path, "it holds a part that does not belong there");
-            }
-        }
-    }
-
-    private static BackupHeader header(Path path, InputStream in) throws IOException {
-        BackupPart first = BackupPart.parseDelimitedFrom(in);
-        if (first == null || !first.hasHeader()) {
-            throw damaged(path, "it has no header");
-        }
-        return first.getHeader();
-    }
-
-    /** Reads what follows the first line. */
-    private interface Content {
-        void read(DigestInputStream in) throws IOException;
-    }
-
-    private static void with(Path path, Content content) {
-        try (InputStream raw = new BufferedInputStream(Files.newInputStream(path), 1 << 16)) {
-            requireFormat(path, firstLine(raw));
-            content.read(new DigestInputStream(new GZIPInputStream(raw, 1 << 16), Sha256.start()));
-        } catch (EOFException e) {
-            throw damaged(path, "it ends too early");
-        } catch (ZipException | InvalidProtocolBufferException e) {
-            throw damaged(path, "its content cannot be read");
-        } catch (IOException e) {
-            throw unreadable(path, e);
-        }
-    }
-
-    private static String firstLine(InputStream in) throws IOException {
-        StringBuilder line = new StringBuilder();
-        for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LINE_BYTES_MAX; c = in.read()) {
-            line.append((char) c);
-        }
-        return line.toString();
-    }
-
-    private static void requireFormat(Path path, String line) {
-        Matcher matcher = LINE.matcher(line);
-        if (!matcher.matches()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    path + " is no backup",
-                    "Backups are made by: omnirelay mesh snapshot save. Files of records are imported: omnirelay mesh"
-                            + " import.");
-        }
-        if (Integer.parseInt(matcher.group(1)) != FORMAT) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    path + " has format " + matcher.group(1) + ", and this version reads format " + FORMAT,
-                    "Take the version of omnirelay that made it, or a later one.");
-        }
-    }
-
-    static RegistryException damaged(Path path, String how) {
-        return RegistryException.of(
-                ErrorCode.CORRUPTION, path + " is damaged: " + how, "Take another copy of it, or another backup.");
-    }
-
-    private static RegistryException unreadable(Path path, IOException e) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, "cannot read " + path + ": " + FileTrouble.reason(e), "", e);
+        return new BackupReader(path, name).read(reader);
     }
 
     /** Reads only the history. */
-    static Reader entries(Consumer<AuditEntry> each) {
-        return new Reader() {
+    public void readEntries(Consumer<AuditEntry> each) {
+        read(new Reader() {
             @Override
             public void entry(AuditEntry entry) {
                 each.accept(entry);
             }
-        };
+        });
+    }
+
+    /** Why the file cannot be used; empty if it is intact. */
+    public Optional<RegistryException> damage() {
+        return Optional.ofNullable(scan().damage);
+    }
+
+    public boolean isIntact() {
+        return scan().damage == null;
+    }
+
+    /** The numbers of records and entries of an intact file. */
+    public BackupEnd end() {
+        return scan().end;
+    }
+
+    /** The audit chain's hash at the file's revision; empty for a file in format 1 without history. */
+    public ByteString endHash() {
+        return format == 1 ? scan().lastHash : header.getEndHash();
+    }
+
+    /** Whether both files are intact, and this one's history starts exactly where the other's ends. */
+    boolean continues(BackupFile previous) {
+        if (header.getHistoryAfter() != previous.revision()
+                || !header.getClusterId().equals(previous.header.getClusterId())
+                || !isIntact()
+                || !previous.isIntact()) {
+            return false;
+        }
+        if (format > 1) {
+            return !header.getStartHash().isEmpty() && header.getStartHash().equals(previous.endHash());
+        }
+        AuditEntry first = scan().first;
+        return first == null || previous.endHash().isEmpty() || AuditChain.follows(previous.endHash(), first);
+    }
+
+    /** The last revision that the file's history leads to from its start: a restore or recovery interrupts it. */
+    long reachableForwards() {
+        return scan().beforeFirstRestore.orElse(revision());
+    }
+
+    /** The first revision that the file's history leads back to from its end. */
+    long reachableBackwards() {
+        return Math.max(header.getHistoryAfter(), scan().lastRestore);
+    }
+
+    private Scan scan() {
+        if (scan == null) {
+            scan = new Scan(header.getHistoryAfter());
+            try {
+                scan.end = read(scan);
+            } catch (RegistryException e) {
+                scan.damage = e;
+            }
+        }
+        return scan;
+    }
+
+    /** What one pass over the file has found. */
+    private static final class Scan implements Reader {
+        @Nullable
+        RegistryException damage;
+
+        @Nullable
+        AuditEntry first;
+
+        BackupEnd end = BackupEnd.getDefaultInstance();
+        ByteString lastHash = ByteString.EMPTY;
+        OptionalLong beforeFirstRestore = OptionalLong.empty();
+        long lastRestore;
+        private long previous;
+
+        Scan(long historyAfter) {
+            previous = historyAfter;
+        }
+
+        @Override
+        public void entry(AuditEntry entry) {
+            first = first == null ? entry : first;
+            if (replacesRecords(entry)) {
+                beforeFirstRestore = OptionalLong.of(beforeFirstRestore.orElse(previous));
+                lastRestore = entry.getRevision();
+            }
+            previous = entry.getRevision();
+            lastHash = entry.getHash();
+        }
     }
 }

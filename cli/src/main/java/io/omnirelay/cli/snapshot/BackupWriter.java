@@ -3,11 +3,13 @@ package io.omnirelay.cli.snapshot;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.BackupCredentials;
 import io.meshkit.v1.BackupEnd;
 import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.BackupHistory;
 import io.meshkit.v1.BackupPart;
 import io.meshkit.v1.BackupRecords;
+import io.meshkit.v1.CredentialHash;
 import io.meshkit.v1.RegistryRecord;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -19,7 +21,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.zip.GZIPOutputStream;
 
-/** Writes one backup file: the header, then records, then history, then {@link #end}. Thread: one. */
+/** Writes one backup file: the header, then records, credentials and history, then {@link #end}. Thread: one. */
 public final class BackupWriter {
     /** Of records or entries in one part. */
     private static final int PART_BYTES = 256 * 1024;
@@ -28,6 +30,8 @@ public final class BackupWriter {
     private final MessageDigest digest = Sha256.start();
     private final Packed<RegistryRecord> records = new Packed<>(some ->
             BackupPart.newBuilder().setRecords(BackupRecords.newBuilder().addAllRecords(some)));
+    private final Packed<CredentialHash> credentials = new Packed<>(some -> BackupPart.newBuilder()
+            .setCredentials(BackupCredentials.newBuilder().addAllHashes(some)));
     private final Packed<AuditEntry> entries = new Packed<>(some ->
             BackupPart.newBuilder().setHistory(BackupHistory.newBuilder().addAllEntries(some)));
 
@@ -62,7 +66,7 @@ public final class BackupWriter {
 
     /** @param raw stays open */
     public BackupWriter(OutputStream raw, BackupHeader header) throws IOException {
-        raw.write((BackupFile.MAGIC + BackupFile.FORMAT + "\n").getBytes(StandardCharsets.US_ASCII));
+        raw.write((BackupReader.MAGIC + BackupReader.FORMAT + "\n").getBytes(StandardCharsets.US_ASCII));
         out = new GZIPOutputStream(raw, 1 << 16);
         write(BackupPart.newBuilder().setHeader(header).build());
     }
@@ -71,15 +75,23 @@ public final class BackupWriter {
         records.add(record);
     }
 
-    /** All records come before the first entry. */
+    /** All records come before the first credential. */
+    public void credential(CredentialHash hash) throws IOException {
+        records.flush();
+        credentials.add(hash);
+    }
+
+    /** All records and credentials come before the first entry. */
     public void entry(AuditEntry entry) throws IOException {
         records.flush();
+        credentials.flush();
         entries.add(entry);
     }
 
     /** Completes the file; without this, readers know that it was cut off. */
     public void end() throws IOException {
         records.flush();
+        credentials.flush();
         entries.flush();
         write(BackupPart.newBuilder()
                 .setEnd(BackupEnd.newBuilder()

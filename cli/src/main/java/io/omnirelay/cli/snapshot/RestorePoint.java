@@ -1,21 +1,19 @@
 package io.omnirelay.cli.snapshot;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
-import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import io.omnirelay.cli.file.RecordKind;
-import io.omnirelay.cli.output.Names;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
 /**
  * All records as of one revision: those of a full backup, and what the history says about the revisions between.
@@ -24,137 +22,43 @@ import org.jspecify.annotations.Nullable;
  * between is held in memory, everything else is read when it is needed.
  */
 public final class RestorePoint {
+    private final SavedHistory history;
+    private final BackupFile file;
     private final BackupFile full;
     private final long revision;
-    private final Timestamp time;
-    /** By kind and name; empty: there is no such record. */
-    private final Map<String, Optional<RegistryRecord>> changed;
 
-    private RestorePoint(
-            BackupFile full, long revision, Timestamp time, Map<String, Optional<RegistryRecord>> changed) {
+    /** By kind and name; empty: there is no such record. */
+    private final Map<String, Optional<RegistryRecord>> changed = new TreeMap<>();
+
+    private Timestamp time;
+
+    /**
+     * @param file  the one whose history holds the revision
+     * @param chain files that continue each other, oldest first; they include {@code file} and {@code full}, and their
+     *     history has no restore between the revision and that of the full backup
+     */
+    RestorePoint(SavedHistory history, BackupFile file, BackupFile full, List<BackupFile> chain, long revision) {
+        this.history = history;
+        this.file = file;
         this.full = full;
         this.revision = revision;
-        this.time = time;
-        this.changed = changed;
-    }
-
-    /**
-     * @param files    of one quorum, oldest first
-     * @param revision null: the newest
-     * @throws RegistryException INVALID_REQUEST if the backups do not reach that revision, CORRUPTION if one is damaged
-     */
-    public static RestorePoint at(List<BackupFile> files, @Nullable Long revision) {
-        long newest = files.getLast().header().getRevision();
-        long wanted = revision == null ? newest : revision;
-        BackupFile full = nearest(files, wanted);
-        List<BackupFile> needed = full == null ? List.of() : between(files, full, wanted);
-        if (full == null || needed.isEmpty()) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "the backups do not hold revision " + wanted,
-                    "They hold " + reach(files) + ".");
-        }
-        Map<String, Optional<RegistryRecord>> changed = new HashMap<>();
-        Timestamp[] time = {full.header().getTime()};
-        long base = full.header().getRevision();
-        for (BackupFile file : needed) {
-            file.read(BackupFile.entries(entry -> {
-                if (entry.getRevision() <= wanted) {
-                    time[0] = entry.getRevision() == wanted && wanted != base ? entry.getTime() : time[0];
+        this.time = file.header().getTime();
+        long base = full.revision();
+        for (BackupFile each : chain) {
+            each.readEntries(entry -> {
+                if (entry.getRevision() == revision && revision != base) {
+                    time = entry.getTime();
                 }
-                if (entry.getRevision() > base && entry.getRevision() <= wanted) {
-                    forwards(entry, changed);
-                } else if (entry.getRevision() > wanted && entry.getRevision() <= base) {
-                    backwards(entry, changed);
+                if (entry.getRevision() > base && entry.getRevision() <= revision) {
+                    forwards(entry);
+                } else if (entry.getRevision() > revision && entry.getRevision() <= base) {
+                    backwards(entry);
                 }
-            }));
+            });
         }
-        return new RestorePoint(full, wanted, time[0], changed);
     }
 
-    /**
-     * The last revision that was made until that time.
-     *
-     * @throws RegistryException INVALID_REQUEST if the backups begin later
-     */
-    public static long revisionAt(List<BackupFile> files, Timestamp time) {
-        long[] last = {0};
-        for (BackupFile file : files) {
-            if (file.header().getHistoryAfter() > 0 && last[0] == 0) {
-                last[0] = -1;
-            }
-            file.read(BackupFile.entries(entry -> {
-                if (Timestamps.compare(entry.getTime(), time) <= 0) {
-                    last[0] = entry.getRevision();
-                }
-            }));
-        }
-        if (last[0] <= 0) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    "the backups begin after " + Names.of(time),
-                    "They hold " + reach(files) + ".");
-        }
-        return last[0];
-    }
-
-    /** The last full backup at or before the revision, else the first one after it; null if there is none. */
-    private static @Nullable BackupFile nearest(List<BackupFile> files, long revision) {
-        BackupFile nearest = null;
-        for (BackupFile file : files) {
-            if (file.header().getFull() && (nearest == null || file.header().getRevision() <= revision)) {
-                nearest = file;
-            }
-        }
-        return nearest;
-    }
-
-    /** The files with the history between the full backup and the revision, oldest first; none if a part is missing. */
-    private static List<BackupFile> between(List<BackupFile> files, BackupFile full, long revision) {
-        int at = files.indexOf(full);
-        int from = at;
-        int to = at;
-        while (files.get(to).header().getRevision() < revision) {
-            if (to + 1 == files.size() || !follows(files.get(to), files.get(to + 1))) {
-                return List.of();
-            }
-            to++;
-        }
-        while (revision < full.header().getRevision()
-                && files.get(from).header().getHistoryAfter() > revision) {
-            if (from == 0 || !follows(files.get(from - 1), files.get(from))) {
-                return List.of();
-            }
-            from--;
-        }
-        return files.subList(from, to + 1);
-    }
-
-    private static boolean follows(BackupFile one, BackupFile next) {
-        return next.header().getHistoryAfter() <= one.header().getRevision();
-    }
-
-    /** The revisions that can be restored, in words. */
-    public static String reach(List<BackupFile> files) {
-        StringBuilder text = new StringBuilder();
-        long begin = -1;
-        for (int i = 0; i < files.size(); i++) {
-            boolean goesOn = i > 0 && follows(files.get(i - 1), files.get(i));
-            if (!goesOn) {
-                begin = Math.max(1, files.get(i).header().getHistoryAfter());
-            }
-            boolean isLast = i + 1 == files.size() || !follows(files.get(i), files.get(i + 1));
-            if (isLast) {
-                text.append(text.isEmpty() ? "the revisions " : " and ")
-                        .append(begin)
-                        .append(" to ")
-                        .append(files.get(i).header().getRevision());
-            }
-        }
-        return text.toString();
-    }
-
-    private static void forwards(AuditEntry entry, Map<String, Optional<RegistryRecord>> changed) {
+    private void forwards(AuditEntry entry) {
         for (RecordChange change : entry.getChangesList()) {
             changed.put(
                     key(change.hasAfter() ? change.getAfter() : change.getBefore()),
@@ -162,7 +66,7 @@ public final class RestorePoint {
         }
     }
 
-    private static void backwards(AuditEntry entry, Map<String, Optional<RegistryRecord>> changed) {
+    private void backwards(AuditEntry entry) {
         for (RecordChange change : entry.getChangesList()) {
             changed.putIfAbsent(
                     key(change.hasAfter() ? change.getAfter() : change.getBefore()),
@@ -172,6 +76,15 @@ public final class RestorePoint {
 
     private static String key(RegistryRecord record) {
         return record.getRecordCase() + " " + RecordKind.nameOf(record);
+    }
+
+    public SavedHistory history() {
+        return history;
+    }
+
+    /** The file whose history holds the revision. */
+    public BackupFile file() {
+        return file;
     }
 
     /** The quorum that the backup was made of. */
@@ -186,6 +99,30 @@ public final class RestorePoint {
     /** When it was the newest revision. */
     public Timestamp time() {
         return time;
+    }
+
+    /**
+     * Compares the records with the registry's digest, if that is known for this revision.
+     *
+     * @throws RegistryException CORRUPTION if they do not
+     */
+    public void check() {
+        ByteString reported = file.header().getRecordDigest();
+        if (!reported.isEmpty()
+                && file.header().getCounters().getRevision() == revision
+                && !digest().matches(reported)) {
+            throw RegistryException.of(
+                    ErrorCode.CORRUPTION,
+                    "the records of " + file.name() + " do not match the content hash that the registry reported at"
+                            + " revision " + revision,
+                    "Save with a credential that may read all records, and with the nodes' version of omnirelay.");
+        }
+    }
+
+    RecordDigest digest() {
+        RecordDigest digest = new RecordDigest();
+        records(digest::add);
+        return digest;
     }
 
     /** Passes every record to the consumer. */

@@ -37,8 +37,6 @@ class ReleasedBackupIT {
 
             quorum.ok("mesh", "snapshot", "restore", release.backups().toString(), "--timeout", "60s");
 
-            // The recorded quorum was a region, so its export omits the binding of its link. A restore brings it back.
-            quorum.ok("mesh", "access", "bindings", "revoke", "region.eu", "--yes", "--reason", "test");
             Json.parse(quorum.ok("mesh", "export", "--json")).assertSaysAll(release.export());
             quorum.ok("mesh", "audit", "verify");
         }

@@ -1,0 +1,40 @@
+package io.omnirelay.cli.snapshot;
+
+import io.meshkit.api.RegistryException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What verifying one file has found.
+ *
+ * @param problem    why the file is of no use, or null
+ * @param isFailure  whether that problem makes the verification fail. A file that an old gap has cut off does not.
+ * @param isCompared whether the records that it leads to were rebuilt, and match the registry's content hash
+ */
+public record BackupCheck(BackupFile file, @Nullable String problem, boolean isFailure, boolean isCompared) {
+    /** Checks every file, oldest first. Records are rebuilt for each full backup and at the end of each chain. */
+    public static List<BackupCheck> of(BackupFolder folder) {
+        List<BackupCheck> checks = new ArrayList<>();
+        for (SavedHistory history : folder.histories().reversed()) {
+            for (BackupFile file : history.files()) {
+                checks.add(of(history, file, folder));
+            }
+        }
+        return checks;
+    }
+
+    private static BackupCheck of(SavedHistory history, BackupFile file, BackupFolder folder) {
+        // An incremental backup that is named alone can only be checked against its checksum.
+        if (folder.isDirectory() && !history.isRestorable(file)) {
+            boolean isNewest = file.equals(folder.histories().getFirst().newest());
+            return new BackupCheck(file, PointChoice.problem(file), isNewest || !file.isIntact(), false);
+        }
+        try {
+            boolean isCompared = (file.header().getFull() || history.endsChain(file)) && history.verify(file);
+            return new BackupCheck(file, null, false, isCompared);
+        } catch (RegistryException e) {
+            return new BackupCheck(file, e.detail().getMessage(), true, false);
+        }
+    }
+}

@@ -1,0 +1,159 @@
+package io.omnirelay.cli.snapshot;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.BackupEnd;
+import io.meshkit.v1.BackupHeader;
+import io.meshkit.v1.BackupPart;
+import io.omnirelay.cli.output.FileTrouble;
+import java.io.BufferedInputStream;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/** Parses one backup file, and checks it against its checksum. */
+final class BackupReader {
+    static final String MAGIC = "MESHKIT BACKUP ";
+
+    /** The format that this version writes. It also reads the earlier one. */
+    static final int FORMAT = 2;
+
+    private static final int LINE_BYTES_MAX = 32;
+    private static final Pattern LINE = Pattern.compile(MAGIC + "([0-9]{1,9})");
+
+    private final Path path;
+    private final String name;
+
+    /** @param name of the file in messages */
+    BackupReader(Path path, String name) {
+        this.path = path;
+        this.name = name;
+    }
+
+    /** The beginning of a file. */
+    record Start(int format, BackupHeader header) {}
+
+    /** @throws RegistryException INVALID_REQUEST if the file is no backup, or cannot be read; CORRUPTION if it is damaged */
+    Start start() {
+        return with((start, in) -> start);
+    }
+
+    /** @throws RegistryException as {@link #start} */
+    BackupEnd read(BackupFile.Reader reader) {
+        return with((start, in) -> read(start.header(), in, reader));
+    }
+
+    private BackupEnd read(BackupHeader header, DigestInputStream in, BackupFile.Reader reader) throws IOException {
+        MessageDigest digest = in.getMessageDigest();
+        long records = 0;
+        long revision = header.getHistoryAfter();
+        while (true) {
+            byte[] before = Sha256.soFar(digest);
+            BackupPart part = BackupPart.parseDelimitedFrom(in);
+            if (part == null) {
+                throw new EOFException();
+            }
+            switch (part.getPartCase()) {
+                case RECORDS -> {
+                    records += part.getRecords().getRecordsCount();
+                    part.getRecords().getRecordsList().forEach(reader::record);
+                }
+                case CREDENTIALS -> part.getCredentials().getHashesList().forEach(reader::credential);
+                case HISTORY -> {
+                    for (AuditEntry entry : part.getHistory().getEntriesList()) {
+                        boolean jumps = entry.getRevision() > revision && BackupFile.replacesRecords(entry);
+                        if (entry.getRevision() != revision + 1 && !jumps) {
+                            throw damaged(name, "revision " + (revision + 1) + " is missing in its history");
+                        }
+                        revision = entry.getRevision();
+                        reader.entry(entry);
+                    }
+                }
+                case END -> {
+                    BackupEnd end = part.getEnd();
+                    if (!MessageDigest.isEqual(before, end.getSha256().toByteArray())
+                            || end.getRecords() != records
+                            || revision != header.getRevision()) {
+                        throw damaged(name, "its content does not match its checksum");
+                    }
+                    if (in.read() >= 0) {
+                        throw damaged(name, "something follows its end");
+                    }
+                    return end;
+                }
+                case HEADER, PART_NOT_SET -> throw damaged(name, "it holds a part that does not belong there");
+            }
+        }
+    }
+
+    /** Reads what follows the header. */
+    private interface Content<T> {
+        T read(Start start, DigestInputStream in) throws IOException;
+    }
+
+    private <T> T with(Content<T> content) {
+        try (InputStream raw = new BufferedInputStream(Files.newInputStream(path), 1 << 16)) {
+            int format = format(firstLine(raw));
+            try (DigestInputStream in = new DigestInputStream(new GZIPInputStream(raw, 1 << 16), Sha256.start())) {
+                BackupPart first = BackupPart.parseDelimitedFrom(in);
+                if (first == null || !first.hasHeader()) {
+                    throw damaged(name, "it has no header");
+                }
+                return content.read(new Start(format, first.getHeader()), in);
+            }
+        } catch (EOFException e) {
+            throw damaged(name, "it ends too early");
+        } catch (ZipException | InvalidProtocolBufferException e) {
+            throw damaged(name, "its content cannot be read");
+        } catch (IOException e) {
+            throw unreadable(name, e);
+        }
+    }
+
+    private static String firstLine(InputStream in) throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int c = in.read(); c >= 0 && c != '\n' && line.length() < LINE_BYTES_MAX; c = in.read()) {
+            line.append((char) c);
+        }
+        return line.toString();
+    }
+
+    private int format(String line) {
+        Matcher matcher = LINE.matcher(line);
+        if (!matcher.matches()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    name + " is no backup",
+                    "Backups are made by: omnirelay mesh snapshot save. Files of records are imported: omnirelay mesh"
+                            + " import.");
+        }
+        int format = Integer.parseInt(matcher.group(1));
+        if (format < 1 || format > FORMAT) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    name + " has format " + format + ", and this version reads formats 1 and " + FORMAT,
+                    "Take the version of omnirelay that made it, or a later one.");
+        }
+        return format;
+    }
+
+    static RegistryException damaged(String name, String how) {
+        return RegistryException.of(
+                ErrorCode.CORRUPTION, name + " is damaged: " + how, "Take another copy of it, or another backup.");
+    }
+
+    static RegistryException unreadable(String name, IOException e) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST, "cannot read " + name + ": " + FileTrouble.reason(e), "", e);
+    }
+}

@@ -1,0 +1,49 @@
+package io.omnirelay.cli.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
+import io.meshkit.v1.RegistryRecord;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.security.MessageDigest;
+
+/** Computes the {@code record_digest} that a registry reports, from its records in any order. Thread: one. */
+final class RecordDigest {
+    private static final int BITS = 256;
+
+    private final MessageDigest digest = Sha256.start();
+    private BigInteger sum = BigInteger.ZERO;
+
+    void add(RegistryRecord record) {
+        record.getAllFields().values().forEach(inside -> add(deterministic((Message) inside)));
+        // A kind of record that only a later version knows.
+        record.getUnknownFields().asMap().values().stream()
+                .flatMap(field -> field.getLengthDelimitedList().stream())
+                .forEach(inside -> add(inside.toByteArray()));
+    }
+
+    private void add(byte[] encoded) {
+        sum = sum.add(new BigInteger(1, digest.digest(encoded))).clearBit(BITS);
+    }
+
+    boolean matches(RecordDigest other) {
+        return sum.equals(other.sum);
+    }
+
+    boolean matches(ByteString reported) {
+        return sum.equals(new BigInteger(1, reported.toByteArray()));
+    }
+
+    private static byte[] deterministic(Message record) {
+        byte[] bytes = new byte[record.getSerializedSize()];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.useDeterministicSerialization();
+        try {
+            record.writeTo(out);
+        } catch (IOException e) {
+            throw new IllegalStateException("writing to an array of the right size", e);
+        }
+        return bytes;
+    }
+}

@@ -1,0 +1,116 @@
+package io.omnirelay.cli.snapshot;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.meshkit.v1.BackupPart;
+import io.meshkit.v1.CredentialHash;
+import io.meshkit.v1.RegistryRecord;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Writes what a recovery loads from a backup: the audit history, then the records and the hashes of their tokens. */
+public final class RecoveryInput {
+    private static final int PART_BYTES = 256 * 1024;
+
+    /** The id of a token from an access file is this, followed by the beginning of its hash. */
+    private static final String FILE_TOKEN = "s-";
+
+    private final OutputStream out;
+    private final Map<String, CredentialHash> hashes = new HashMap<>();
+    private final List<String> fileHashes;
+    private BackupPart.Builder part = BackupPart.newBuilder();
+    private int partBytes;
+    private long tokensLost;
+
+    private RecoveryInput(OutputStream out, List<String> fileHashes) {
+        this.out = out;
+        this.fileHashes = fileHashes;
+    }
+
+    /**
+     * @param point      at the end of its file
+     * @param fileHashes of the tokens in the access file, in hex; a backup may lack them
+     * @return the number of tokens that are left out, because their hashes are unknown
+     */
+    public static long write(RestorePoint point, List<String> fileHashes, Path target) throws IOException {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target))) {
+            return new RecoveryInput(out, fileHashes).write(point);
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+    }
+
+    private long write(RestorePoint point) {
+        point.file().read(new BackupFile.Reader() {
+            @Override
+            public void credential(CredentialHash hash) {
+                hashes.put(hash.getKind() + " " + hash.getId(), hash);
+            }
+        });
+        for (BackupFile file : point.history().auditFiles(point.file())) {
+            file.readEntries(entry -> add(entry, () -> part.getHistoryBuilder().addEntries(entry)));
+        }
+        flush();
+        List<CredentialHash> used = new ArrayList<>();
+        point.records(record -> {
+            Optional<CredentialHash> hash = hashOf(record);
+            hash.ifPresent(used::add);
+            if (hash.isEmpty() && (record.hasToken() || record.hasJoinToken())) {
+                tokensLost++;
+            } else {
+                add(record, () -> part.getRecordsBuilder().addRecords(record));
+            }
+        });
+        flush();
+        used.forEach(hash -> add(hash, () -> part.getCredentialsBuilder().addHashes(hash)));
+        flush();
+        return tokensLost;
+    }
+
+    private Optional<CredentialHash> hashOf(RegistryRecord record) {
+        if (!record.hasToken()) {
+            return Optional.ofNullable(
+                    hashes.get("join_token " + record.getJoinToken().getId()));
+        }
+        String id = record.getToken().getId();
+        return Optional.ofNullable(hashes.get("token " + id))
+                .or(() -> fileHashes.stream()
+                        .filter(hex -> (FILE_TOKEN + hex).startsWith(id))
+                        .findFirst()
+                        .map(hex -> CredentialHash.newBuilder()
+                                .setKind("token")
+                                .setId(id)
+                                .setSha256(ByteString.copyFrom(HexFormat.of().parseHex(hex)))
+                                .build()));
+    }
+
+    private void add(Message element, Runnable adding) {
+        adding.run();
+        partBytes += element.getSerializedSize();
+        if (partBytes >= PART_BYTES) {
+            flush();
+        }
+    }
+
+    private void flush() {
+        try {
+            if (partBytes > 0) {
+                part.build().writeDelimitedTo(out);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        part = BackupPart.newBuilder();
+        partBytes = 0;
+    }
+}

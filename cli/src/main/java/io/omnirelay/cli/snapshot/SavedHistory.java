@@ -1,0 +1,231 @@
+package io.omnirelay.cli.snapshot;
+
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Timestamps;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The backups of one history, and the revisions that they can restore.
+ *
+ * <p>A revision can be restored if intact files, linked by their hashes, lead to it from a full backup in either
+ * direction without crossing a restore. Revision numbers alone link nothing: a quorum that was set back uses them again.
+ * Thread: one.
+ */
+public final class SavedHistory {
+    private final List<BackupFile> files;
+    private final Map<Long, List<BackupFile>> byEnd;
+    private final Map<Long, List<BackupFile>> byStart;
+
+    /** @param files with the same history id; at least one */
+    SavedHistory(List<BackupFile> files) {
+        this.files = files.stream()
+                .sorted(Comparator.comparingLong(
+                                (BackupFile file) -> file.header().getSequence())
+                        .thenComparingLong(BackupFile::revision))
+                .toList();
+        // Full backups first, because they end a search; then the newest.
+        List<BackupFile> links = this.files.reversed().stream()
+                .filter(file -> !file.isUnchanged())
+                .sorted(Comparator.comparing(file -> !file.header().getFull()))
+                .toList();
+        this.byEnd = links.stream().collect(Collectors.groupingBy(BackupFile::revision));
+        this.byStart = links.stream()
+                .collect(Collectors.groupingBy(file -> file.header().getHistoryAfter()));
+    }
+
+    public String id() {
+        return newest().header().getHistoryId();
+    }
+
+    public String clusterId() {
+        return newest().header().getClusterId();
+    }
+
+    /** Oldest first, damaged ones included. */
+    public List<BackupFile> files() {
+        return files;
+    }
+
+    public BackupFile newest() {
+        return files.getLast();
+    }
+
+    /** The same history with one more file. */
+    public SavedHistory with(BackupFile file) {
+        return new SavedHistory(Stream.concat(files.stream(), Stream.of(file)).toList());
+    }
+
+    /** Whether the file's own revision can be restored. */
+    public boolean isRestorable(BackupFile file) {
+        return !fromFull(file).isEmpty() || !toFull(file).isEmpty();
+    }
+
+    public Optional<BackupFile> newestRestorable() {
+        return files.reversed().stream().filter(this::isRestorable).findFirst();
+    }
+
+    /** The files from a full backup to this one, which give the records at its revision; empty if one is missing. */
+    public List<BackupFile> fromFull(BackupFile file) {
+        List<BackupFile> chain = new ArrayList<>();
+        BackupFile at = file;
+        while (at != null && at.isIntact()) {
+            chain.add(at);
+            if (at.header().getFull()) {
+                return chain.reversed();
+            }
+            at = at.reachableForwards() == at.revision() ? previous(at) : null;
+        }
+        return List.of();
+    }
+
+    /** The files from this one to a later full backup, which also give these records; empty if one is missing. */
+    private List<BackupFile> toFull(BackupFile file) {
+        List<BackupFile> chain = new ArrayList<>();
+        BackupFile at = file;
+        while (at != null && at.isIntact()) {
+            chain.add(at);
+            if (at.header().getFull()) {
+                return chain;
+            }
+            at = next(at);
+        }
+        return List.of();
+    }
+
+    private @Nullable BackupFile previous(BackupFile file) {
+        return byEnd.getOrDefault(file.header().getHistoryAfter(), List.of()).stream()
+                .filter(other -> !other.equals(file) && file.continues(other))
+                .findFirst()
+                .orElse(null);
+    }
+
+    private @Nullable BackupFile next(BackupFile file) {
+        return byStart.getOrDefault(file.revision(), List.of()).stream()
+                .filter(other -> other.continues(file) && other.reachableBackwards() == file.revision())
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Whether the revision before the file's first entry is known to have existed at that time. */
+    boolean startsBefore(BackupFile file, Timestamp time) {
+        return byEnd.getOrDefault(file.header().getHistoryAfter(), List.of()).stream()
+                .anyMatch(other -> Timestamps.compare(other.header().getTime(), time) <= 0 && file.continues(other));
+    }
+
+    /** The files that hold the audit history up to the end of this one without a gap, oldest first. */
+    public List<BackupFile> auditFiles(BackupFile last) {
+        List<BackupFile> chain = new ArrayList<>(List.of(last));
+        while (true) {
+            BackupFile at = chain.getLast();
+            Optional<BackupFile> before = byEnd.getOrDefault(at.header().getHistoryAfter(), List.of()).stream()
+                    .filter(other -> other.header().getHistoryAfter() < other.revision() && at.continues(other))
+                    .findFirst();
+            if (before.isEmpty()) {
+                return chain.reversed();
+            }
+            chain.add(before.get());
+        }
+    }
+
+    /** The files from a full backup to the start of this one; empty if one is missing. */
+    private List<BackupFile> beforeStart(BackupFile file) {
+        BackupFile previous = previous(file);
+        return previous == null ? List.of() : fromFull(previous);
+    }
+
+    /** The records at a revision in the file's history; empty if they cannot be restored. */
+    public Optional<RestorePoint> point(BackupFile file, long revision) {
+        if (revision < Math.max(1, file.header().getHistoryAfter()) || revision > file.revision()) {
+            return Optional.empty();
+        }
+        if (!file.header().getFull() || revision < file.reachableBackwards()) {
+            List<BackupFile> before = revision <= file.reachableForwards() ? beforeStart(file) : List.of();
+            if (!before.isEmpty()) {
+                List<BackupFile> chain =
+                        Stream.concat(before.stream(), Stream.of(file)).toList();
+                return Optional.of(new RestorePoint(this, file, before.getFirst(), chain, revision));
+            }
+        }
+        List<BackupFile> after = revision >= file.reachableBackwards() ? toFull(file) : List.of();
+        return after.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new RestorePoint(this, file, after.getLast(), after, revision));
+    }
+
+    /** The records at the revision, from the newest file that can restore them. */
+    Optional<RestorePoint> point(long revision) {
+        for (BackupFile file : files.reversed()) {
+            Optional<RestorePoint> point = point(file, revision);
+            if (point.isPresent()) {
+                return point;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Rebuilds the records at the revision for which the file has the registry's digest, and compares them with it.
+     *
+     * @return false if the file has no digest, or that revision cannot be restored
+     * @throws RegistryException CORRUPTION if they differ
+     */
+    public boolean verify(BackupFile file) {
+        Optional<RestorePoint> point = point(file, file.header().getCounters().getRevision());
+        point.ifPresent(RestorePoint::check);
+        return point.isPresent() && !file.header().getRecordDigest().isEmpty();
+    }
+
+    /** Whether no later file builds on this one, so that verifying those does not cover it. */
+    public boolean endsChain(BackupFile file) {
+        BackupFile next = next(file);
+        return next == null || next.header().getFull();
+    }
+
+    /** The revisions that can be restored, in words; empty if there are none. */
+    public String reach() {
+        TreeMap<Long, Long> ranges = new TreeMap<>();
+        for (BackupFile file : files) {
+            if (!beforeStart(file).isEmpty()) {
+                ranges.merge(Math.max(1, file.header().getHistoryAfter()), file.reachableForwards(), Math::max);
+            }
+            if (!toFull(file).isEmpty()) {
+                ranges.merge(Math.max(1, file.reachableBackwards()), file.revision(), Math::max);
+            }
+        }
+        List<String> texts = new ArrayList<>();
+        while (!ranges.isEmpty()) {
+            Map.Entry<Long, Long> first = ranges.pollFirstEntry();
+            long last = first.getValue();
+            while (!ranges.isEmpty() && ranges.firstKey() <= last + 1) {
+                last = Math.max(last, ranges.pollFirstEntry().getValue());
+            }
+            texts.add(first.getKey() + " to " + last);
+        }
+        return texts.isEmpty() ? "" : "the revisions " + String.join(" and ", texts);
+    }
+
+    /** The files that no time since the bound needs: those before the last intact full backup that is older. */
+    List<BackupFile> obsolete(Instant bound) {
+        for (int i = files.size() - 1; i > 0; i--) {
+            BackupFile file = files.get(i);
+            if (file.header().getFull() && file.time().isBefore(bound) && file.isIntact()) {
+                List<BackupFile> obsolete = new ArrayList<>(files.subList(0, i));
+                // A later file continues an earlier one if this full backup was unavailable when it was saved.
+                files.subList(i + 1, files.size()).stream()
+                        .filter(this::endsChain)
+                        .forEach(last -> obsolete.removeAll(fromFull(last)));
+                return obsolete;
+            }
+        }
+        return List.of();
+    }
+}

@@ -1,0 +1,50 @@
+package io.meshkit.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.config.ConfigSources;
+import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.reload.Loaded;
+import io.meshkit.server.reload.Reloader;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** A real node in this JVM. It is in the server's package, because only there can a node be started without a process. */
+public final class EmbeddedNode implements AutoCloseable {
+    private final List<String> halts = new CopyOnWriteArrayList<>();
+    private final NodeLives node;
+
+    /** Returns when the node listens. */
+    public EmbeddedNode(Path config) throws Exception {
+        NodeClock clock = NodeClock.system();
+        ServerHook hook = new ServerHook() {};
+        ConfigSources sources = new ConfigSources(config, null, Map.of(), List.of());
+        LiveConfig live = new LiveConfig(Loaded.from(sources, clock.instant()).config());
+        node = NodeLives.start(
+                live,
+                Reloader.none(live, clock),
+                "test",
+                clock,
+                new StartSequence(System::nanoTime, hook),
+                hook,
+                (message, cause) -> halts.add(message + ": " + cause));
+    }
+
+    public boolean isReady() {
+        assertNotHalted();
+        return node.isReady();
+    }
+
+    public void assertNotHalted() {
+        assertThat(halts).as("why the node would have halted").isEmpty();
+    }
+
+    @Override
+    public void close() {
+        node.close();
+        assertNotHalted();
+    }
+}
