@@ -1123,7 +1123,7 @@
     <profile>
       <id>processes</id>
       <properties>
-        <it.tier>!core</it.tier>
+        <it.tier>!core &amp; !nightly</it.tier>
         <enforcer.skip>true</enforcer.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
         <spotless.check.skip>true</spotless.check.skip>

@@ -15,8 +15,6 @@
 
   <properties>
     <build.started>${maven.build.timestamp}</build.started>
-    <!-- One more than elsewhere, because FirstMembersIT mostly waits for certificates to expire. -->
-    <it.parallelism>4</it.parallelism>
   </properties>
 
   <dependencies>

@@ -31,11 +31,13 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A quorum whose first certificates last for minutes, as if years had passed. */
 @Order(1)
+@Tag("nightly")
 class FirstMembersIT {
     private static final int BASE_PORT = TestPorts.base(3);
     private static final Duration LIFE = Duration.ofSeconds(100);

@@ -37,11 +37,13 @@ import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new member joins a quorum of real processes by a token, as its operators would have it join. */
 @Order(2)
+@Tag("nightly")
 class MemberJoinIT {
     private static final int BASE_PORT = TestPorts.base(6);
     private static final int NEW_PORT = BASE_PORT + 50;

@@ -12,6 +12,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The other systems as real processes. That of the registry itself is run by the smoke checks. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("nightly")
 class ContendersIT {
     /** The tests of other modules, which may run at the same time, use other ranges. */
     private static final int FIRST_PORT = 7_000;
