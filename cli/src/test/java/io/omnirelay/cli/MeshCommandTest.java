@@ -349,8 +349,10 @@ class MeshCommandTest {
     /** A member without a majority answers nothing else. */
     @Test
     void export_readsAsConsistentlyAsAsked() {
-        out("mesh", "export", "--only", "config", "--consistency", "local");
+        Cli.Result exported = cli.run("mesh", "export", "--only", "config", "--consistency", "local");
 
+        assertThat(exported.exitCode()).isZero();
+        assertThat(exported.err()).contains("fencing tokens", "omnirelay quorum recover");
         ListConfigRequest asked =
                 (ListConfigRequest) registry.requests("ListConfig").getFirst();
         assertThat(asked.getRead().getLevel()).isEqualTo(ReadLevel.READ_LEVEL_LOCAL);

@@ -140,7 +140,7 @@ class RecoveryIT {
         cli.ok("mesh", "peers", "register", "last-write");
         cli.ok("mesh", "peers", "get", "last-write", "--node", "node-3");
 
-        kill("node-1", "node-2", "node-3");
+        kill("node-1", "node-2");
         Path formerMember = Files.move(quorum.resolve("node-2"), directory.resolve("former-member"));
         DurableFiles.deleteTree(quorum.resolve("node-1/data"));
         recover("two lost disks", quorum.resolve("node-3/data"));

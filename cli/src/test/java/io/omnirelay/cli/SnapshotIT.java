@@ -7,11 +7,15 @@ import io.meshkit.client.Informer;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.ServiceRegistration;
 import io.meshkit.testkit.TestRegistry;
+import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.WatchPeersRequest;
+import io.omnirelay.cli.snapshot.BackupWriter;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -284,9 +288,22 @@ class SnapshotIT {
     @Test
     void otherHistory_isPrunedOnlyOnRequest() throws Exception {
         String backups = backups().toString();
-        done(first, "mesh", "peers", "register", "a");
-        String history = done(first, "mesh", "snapshot", "save", backups, "--json")
-                .replaceFirst("(?s).*\"history\": *\"(\\w+)\".*", "$1");
+        String history = "0ddba11";
+        try (OutputStream out = Files.newOutputStream(Path.of(backups, "mesh-9000000000000000-full.backup"))) {
+            BackupWriter writer = new BackupWriter(
+                    out,
+                    BackupHeader.newBuilder()
+                            .setClusterId("a lost quorum")
+                            .setHistoryId(history)
+                            .setFull(true)
+                            .setRevision(7)
+                            .setHistoryAfter(7)
+                            .build());
+            writer.record(RegistryRecord.newBuilder()
+                    .setPeer(Peer.newBuilder().setId("a"))
+                    .build());
+            writer.end();
+        }
         done(second, "mesh", "peers", "register", "x");
         done(second, "mesh", "snapshot", "save", backups, "--keep", "1ms");
 
@@ -297,6 +314,34 @@ class SnapshotIT {
         assertThat(run(second, "mesh", "snapshot", "restore", backups, "--history", history)
                         .err())
                 .contains("have no history " + history);
+    }
+
+    @Test
+    void journalThatEndsBeforeTheLastBackup_givesAFullOne_andTheOlderIsStillPruned() throws Exception {
+        Path backups = backups();
+        done(first, "mesh", "snapshot", "save", backups.toString());
+        first.reset();
+        done(first, "mesh", "peers", "register", "a");
+
+        done(first, "mesh", "snapshot", "save", backups.toString(), "--keep", "1ms");
+
+        assertThat(files(backups)).singleElement().asString().endsWith("-full.backup");
+        done(second, "mesh", "snapshot", "restore", backups.toString());
+        assertThat(peers(second)).containsExactly("a");
+    }
+
+    @Test
+    void reader_savesEverythingButTheHashesOfTokens() throws Exception {
+        done(first, "mesh", "peers", "register", "a");
+        String reader = directory.resolve("reader").toString();
+        done(first, "mesh", "access", "grant", "dashboards", "--as", "reader", "--context-out", reader);
+
+        Cli.Result saved = run(first, "mesh", "snapshot", "save", backups().toString(), "--context", reader);
+
+        assertThat(saved.exitCode()).isZero();
+        assertThat(saved.err()).contains("no hashes of tokens");
+        assertThat(done(first, "mesh", "snapshot", "verify", backups().toString()))
+                .contains("match the content hash");
     }
 
     private String former() {

@@ -80,6 +80,8 @@ class VerbCoverageTest {
                         .map(method -> method.getBareMethodName())
                         .filter(method -> !method.equals("Join") && !method.equals("RenewCertificate"))
 
+                        // A backup asks for these after a watch, which the fake quorum refuses; RecoveryIT needs them.
+                        .filter(method -> !method.equals("ListCredentialHashes"))
                         // What regions ask each other.
                         .filter(method ->
                                 !method.equals("ExchangeRegionState") && !method.equals("HashReplicatedRecords"))

@@ -101,6 +101,20 @@ public final class StateMeta {
         return FeatureLevel.of(StateRows.read(view));
     }
 
+    /** The batch that raises the feature level of a store that no node has open. Unlike the command, it takes no revision. */
+    public static WriteBatch atNewestLevel(StoreView view, String version) {
+        WriteBatch batch = new WriteBatch();
+        StateRow row = StateRows.read(view);
+        if (row.getFeatureLevel() < FeatureLevel.NEWEST) {
+            row = row.toBuilder()
+                    .setFeatureLevel(FeatureLevel.NEWEST)
+                    .setFeatureVersion(version)
+                    .build();
+        }
+        StateRows.putState(batch, row);
+        return batch;
+    }
+
     /** Why this version cannot read the state; empty if it can. */
     public static Optional<String> tooNew(StoreView view) {
         StateRow row = StateRows.read(view);

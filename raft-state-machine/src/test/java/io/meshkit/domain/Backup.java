@@ -2,6 +2,8 @@ package io.meshkit.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Journal;
@@ -10,13 +12,11 @@ import io.meshkit.domain.query.InitialState;
 import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.domain.records.CredentialHashes;
 import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.BackupCredentials;
-import io.meshkit.v1.BackupHistory;
-import io.meshkit.v1.BackupPart;
-import io.meshkit.v1.BackupRecords;
 import io.meshkit.v1.CredentialHash;
-import io.meshkit.v1.RecoverFinish;
+import io.meshkit.v1.RecoverBegin;
+import io.meshkit.v1.RecoverLoad;
 import io.meshkit.v1.RecoverRequest;
+import io.meshkit.v1.RecoverResponse;
 import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.RestoreBegin;
@@ -98,11 +98,9 @@ record Backup(
         Registry registry = new Registry();
         registry.nowMs = nowMs;
         registry.atNewestLevel();
-        for (BackupPart.Builder part : List.of(
-                BackupPart.newBuilder().setHistory(BackupHistory.newBuilder().addAllEntries(entries)),
-                BackupPart.newBuilder().setRecords(BackupRecords.newBuilder().addAllRecords(records)),
-                BackupPart.newBuilder()
-                        .setCredentials(BackupCredentials.newBuilder().addAllHashes(hashes)))) {
+        for (RecoverLoad.Builder part : List.of(
+                RecoverLoad.newBuilder().addAllEntries(entries),
+                RecoverLoad.newBuilder().addAllRecords(records).addAllHashes(hashes))) {
             assertThat(recover(registry, RecoverRequest.newBuilder().setLoad(part))
                             .error())
                     .isNull();
@@ -110,12 +108,20 @@ record Backup(
         return registry;
     }
 
-    RecoverFinish.Builder finish() {
-        return RecoverFinish.newBuilder().setCounters(counters);
+    RecoverBegin.Builder recovery() {
+        return RecoverBegin.newBuilder().setCounters(counters);
     }
 
-    static Registry.Answer finishRecovery(Registry registry, RecoverFinish.Builder finish) {
-        return recover(registry, RecoverRequest.newBuilder().setFinish(finish));
+    /** Takes all steps of a recovery, and returns the answer to the first. */
+    static Registry.Answer recover(Registry registry, RecoverBegin.Builder begin) {
+        Registry.Answer begun = recover(registry, RecoverRequest.newBuilder().setBegin(begin));
+        ByteString key = ByteString.EMPTY;
+        for (boolean more = !begun.isRejected(); more; more = !key.isEmpty()) {
+            Message answer = recover(registry, RecoverRequest.newBuilder().setShardsAfter(key))
+                    .response();
+            key = ((RecoverResponse) answer).getNextKey();
+        }
+        return begun;
     }
 
     private static Registry.Answer recover(Registry registry, RecoverRequest.Builder step) {

@@ -75,7 +75,7 @@ class FencingProperties {
 
     private void recover(Backup backup, long nowMs) {
         registry = backup.load(nowMs);
-        assertThat(Backup.finishRecovery(registry, backup.finish().setSkipLeaseWait(true))
+        assertThat(Backup.recover(registry, backup.recovery().setSkipLeaseWait(true))
                         .error())
                 .isNull();
         registry.apply(Mesh.system(InstallQuorumKeyRequest.newBuilder()

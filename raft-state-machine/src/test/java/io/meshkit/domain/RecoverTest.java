@@ -14,17 +14,21 @@ import io.meshkit.domain.query.MemberRows;
 import io.meshkit.domain.records.TokenKind;
 import io.meshkit.domain.restore.FormerMembers;
 import io.meshkit.v1.AccessToken;
+import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.NoteMemberRequest;
+import io.meshkit.v1.PutActionPolicyRequest;
 import io.meshkit.v1.QuorumMemberRecord;
 import io.meshkit.v1.RegisterWorkerRequest;
 import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.RejectMutationRequest;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.Worker;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.EdgeCasesMode;
 import net.jqwik.api.ForAll;
@@ -43,6 +47,14 @@ class RecoverTest {
     private static List<RegistryRecord> lasting(Backup backup) {
         return backup.records().stream()
                 .filter(record -> !record.hasLeadership() && !record.hasWorker())
+                .map(record -> !record.hasShard()
+                        ? record
+                        : RegistryRecord.newBuilder()
+                                .setShard(record.getShard().toBuilder()
+                                        .clearOwnerEpoch()
+                                        .clearChecksum()
+                                        .clearMeta())
+                                .build())
                 .toList();
     }
 
@@ -60,12 +72,12 @@ class RecoverTest {
         Registry loaded = backup.load(survivor.nowMs);
 
         for (Registry registry : List.of(survivor, loaded)) {
-            assertThat(Backup.finishRecovery(registry, backup.finish()).error()).isNull();
+            assertThat(Backup.recover(registry, backup.recovery()).error()).isNull();
 
             Backup recovered = Backup.of(registry, "q-lost");
-            assertThat(recovered.records()).isEqualTo(lasting(backup));
+            assertThat(lasting(recovered)).hasSameSizeAs(recovered.records()).isEqualTo(lasting(backup));
             assertThat(recovered.entries().subList(0, backup.entries().size())).isEqualTo(backup.entries());
-            AuditEntry last = recovered.entries().getLast();
+            AuditEntry last = recovered.entries().get(backup.entries().size());
             assertThat(last.getVerb()).isEqualTo("Recover");
             assertThat(Journal.follows(backup.entries().getLast().getHash().toByteArray(), last))
                     .isTrue();
@@ -93,7 +105,7 @@ class RecoverTest {
         Backup backup = Backup.of(lost, "q-lost");
 
         Registry recovered = backup.load(lost.nowMs);
-        Backup.finishRecovery(recovered, backup.finish());
+        Backup.recover(recovered, backup.recovery());
 
         assertThat(TokenKind.secret(recovered.store, "t-1")).isEqualTo(hash);
         Caller stranger = new Caller("stranger", Registry.ROOT.credential());
@@ -103,7 +115,7 @@ class RecoverTest {
 
     @Test
     void leaders_waitForThoseOfTheLostQuorum_whileEverythingElseWorks() {
-        Backup.finishRecovery(lost, Backup.of(lost, "q-lost").finish());
+        Backup.recover(lost, Backup.of(lost, "q-lost").recovery());
 
         assertThat(ask(lost, Make.leased("p", 5_000)).error()).isNull();
         assertThat(ask(lost, Make.campaign("scope", "c", false)).code()).isEqualTo(ErrorCode.NO_QUORUM);
@@ -118,6 +130,51 @@ class RecoverTest {
     }
 
     @Test
+    void everyShard_keepsItsOwner_underAnEpochAboveTheFloor() {
+        ask(lost, Make.register("a"));
+        IntStream.range(0, 1_500).forEach(i -> ask(lost, Make.shard("orders", "s" + i, "a")));
+
+        Backup.recover(lost, Backup.of(lost, "q-lost").recovery());
+
+        assertThat(Backup.of(lost, "q-lost").records())
+                .filteredOn(RegistryRecord::hasShard)
+                .extracting(RegistryRecord::getShard)
+                .hasSize(1_500)
+                .allMatch(shard -> shard.getOwnerNodeId().equals("a") && shard.getOwnerEpoch() > lost.nowMs * 1_000);
+    }
+
+    /** Answering an approval without its mutation would halt every node. */
+    @Test
+    void approvals_areNotLoadedFromABackup() {
+        ask(lost, Make.register("p"));
+        ask(
+                lost,
+                PutActionPolicyRequest.newBuilder()
+                        .setActionPolicy(ActionPolicy.newBuilder()
+                                .setId("two")
+                                .addVerbs("CordonPeer")
+                                .setRequiredApprovals(1))
+                        .build());
+        String id = ask(lost, Registry.with(Make.cordon("p"), options -> options.setRequestApproval(true)))
+                .result()
+                .getApprovalId();
+        Backup backup = Backup.of(lost, "q-lost");
+        assertThat(backup.records()).anyMatch(RegistryRecord::hasApproval);
+
+        Registry recovered = backup.load(lost.nowMs);
+        Backup.recover(recovered, backup.recovery());
+
+        assertThat(ask(
+                                recovered,
+                                RejectMutationRequest.newBuilder()
+                                        .setId(id)
+                                        .setOptions(Make.TICKET)
+                                        .build())
+                        .code())
+                .isEqualTo(ErrorCode.NOT_FOUND);
+    }
+
+    @Test
     void nameOfARemovedMember_canBeUsedAgain() {
         for (String node : List.of("node-1", "node-9")) {
             lost.apply(Mesh.system(NoteMemberRequest.newBuilder()
@@ -125,10 +182,10 @@ class RecoverTest {
                     .build()));
         }
 
-        Backup.finishRecovery(
+        Backup.recover(
                 lost,
                 Backup.of(lost, "q-lost")
-                        .finish()
+                        .recovery()
                         .addMembers("node-1")
                         .setCertificatesFrom(Timestamps.fromMillis(7_000)));
 
@@ -146,9 +203,9 @@ class RecoverTest {
         Backup backup = Backup.of(eu, "q-eu");
 
         for (Registry registry : List.of(eu, mesh.regions.get("us"), backup.load(eu.nowMs))) {
-            assertThat(Backup.finishRecovery(registry, backup.finish()).error().getHint())
+            assertThat(Backup.recover(registry, backup.recovery()).error().getHint())
                     .contains("--leave-replication");
-            assertThat(Backup.finishRecovery(registry, backup.finish().setLeaveReplication(true))
+            assertThat(Backup.recover(registry, backup.recovery().setLeaveReplication(true))
                             .error())
                     .isNull();
 

@@ -163,6 +163,12 @@ class RestoreSafetyTest {
         backup.restore(target);
         assertThat(hasBinding("former-admin")).isFalse();
 
+        Backup.send(target, Backup.step().setBegin(backup.begin().setRestoreAccess(true)));
+        backup.restore(target);
+        assertThat(hasBinding("former-admin"))
+                .as("after an interrupted restore that was asked to")
+                .isFalse();
+
         compact(Long.MAX_VALUE);
         backup.restore(target);
         assertThat(hasBinding("former-admin"))

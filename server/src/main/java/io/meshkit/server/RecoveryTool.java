@@ -1,12 +1,11 @@
 package io.meshkit.server;
 
-import com.google.protobuf.Message;
+import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.StateRows;
@@ -24,13 +23,11 @@ import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.rocksdb.RocksDbStore;
 import io.meshkit.v1.AuditEntry;
-import io.meshkit.v1.BackupPart;
-import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
-import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.RaiseFeatureLevelRequest;
-import io.meshkit.v1.RecoverFinish;
+import io.meshkit.v1.RecoverBegin;
+import io.meshkit.v1.RecoverLoad;
 import io.meshkit.v1.RecoverRequest;
+import io.meshkit.v1.RecoverResponse;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
 import io.meshkit.v1.StateRow;
@@ -106,13 +103,14 @@ public final class RecoveryTool {
 
     private RecoveryReport recover() throws StartupException, IOException {
         StoreView view = replica.view();
-        RecoverFinish.Builder finish = task.getFinish().toBuilder();
+        // All new members run this version.
+        replica.write(StateMeta.atNewestLevel(view, RegistryServer.version()));
+        RecoverBegin.Builder begin = task.getBegin().toBuilder();
         if (task.hasSurvivor()) {
             requireUsable(view);
-            finish.setCounters(
+            begin.setCounters(
                     StateRows.issued(view).toBuilder().setTime(Times.timestamp(StateMeta.lastAppliedTimeMs(view))));
         } else {
-            raiseFeatureLevel();
             load(Path.of(task.getBackupParts()));
         }
         RecoveryReport.Builder report = RecoveryReport.newBuilder()
@@ -122,18 +120,18 @@ public final class RecoveryTool {
         if (last != null) {
             report.setLastChange(last.getTime());
         }
-        raiseFeatureLevel();
-        apply(RecoverRequest.newBuilder()
-                .setOptions(MutationOptions.newBuilder().setReason(task.getReason()))
-                .setFinish(finish)
-                .build());
+        apply(RecoverRequest.newBuilder().setBegin(begin));
+        report.setFirstRevision(StateMeta.revision(view));
+        ByteString key = ByteString.EMPTY;
+        do {
+            key = apply(RecoverRequest.newBuilder().setShardsAfter(key)).getNextKey();
+        } while (!key.isEmpty());
         Map<NodeId, Path> directories = new LinkedHashMap<>();
-        for (int i = 0; i < finish.getMembersCount(); i++) {
-            directories.put(new NodeId(finish.getMembers(i)), Path.of(task.getDirectories(i)));
+        for (int i = 0; i < begin.getMembersCount(); i++) {
+            directories.put(new NodeId(begin.getMembers(i)), Path.of(task.getDirectories(i)));
         }
         replica.createMembers(directories, clock.millis());
-        return report.setFirstRevision(StateMeta.revision(view))
-                .setRecords(StateMeta.counts(view).stream()
+        return report.setRecords(StateMeta.counts(view).stream()
                         .filter(count -> RecordKinds.names().contains(count.getKind()))
                         .mapToLong(StateRow.RecordCount::getRecords)
                         .sum())
@@ -152,29 +150,22 @@ public final class RecoveryTool {
         }
     }
 
-    /** All new members run this version. */
-    private void raiseFeatureLevel() {
-        apply(RaiseFeatureLevelRequest.newBuilder()
-                .setLevel(FeatureLevel.NEWEST)
-                .setVersion(RegistryServer.version())
-                .build());
-    }
-
     private void load(Path parts) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(parts))) {
-            for (BackupPart part = BackupPart.parseDelimitedFrom(in);
+            for (RecoverLoad part = RecoverLoad.parseDelimitedFrom(in);
                     part != null;
-                    part = BackupPart.parseDelimitedFrom(in)) {
-                apply(RecoverRequest.newBuilder().setLoad(part).build());
+                    part = RecoverLoad.parseDelimitedFrom(in)) {
+                apply(RecoverRequest.newBuilder().setLoad(part));
             }
         }
     }
 
-    private void apply(Message request) {
-        Command command = Commands.withRequestId(Commands.ofSystem(request, PRINCIPAL), RequestIds.next("recovery"));
-        CommandOutcome outcome = replica.apply(command, clock.millis());
+    private RecoverResponse apply(RecoverRequest.Builder step) throws IOException {
+        step.getOptionsBuilder().setReason(task.getReason()).setRequestId(RequestIds.next("recovery"));
+        CommandOutcome outcome = replica.apply(Commands.ofSystem(step.build(), PRINCIPAL), clock.millis());
         if (outcome.hasRejection()) {
             throw new RegistryException(outcome.getRejection());
         }
+        return RecoverResponse.parseFrom(outcome.getResponse());
     }
 }

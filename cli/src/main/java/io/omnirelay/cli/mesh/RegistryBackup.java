@@ -81,6 +81,11 @@ final class RegistryBackup {
         this.bytesPerSecond = bytesPerSecond;
     }
 
+    /** Whether the registry has passed the revision, but no longer keeps its audit entry. */
+    boolean hasCompacted(long revision) {
+        return revision <= AuditWalk.beforeOldest(walk.count());
+    }
+
     /** The audit chain's hash at the revision; empty if the registry has not reached it, or no longer keeps it. */
     Optional<ByteString> hashAt(long revision) {
         try {

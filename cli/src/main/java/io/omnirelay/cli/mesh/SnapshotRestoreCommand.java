@@ -228,12 +228,12 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
                             AuditServiceGrpc.getCountAuditMethod(),
                             CountAuditRequest.getDefaultInstance(),
                             new CallSettings(session.settings().deadline(), null, false));
+            RecordScan scan = new RecordScan(session, snapshot.mesh.global().node());
+            try (RecordScan.Records present = scan.open(AccessChanges.KINDS)) {
+                present.forEach(changes::present);
+            }
         } catch (RegistryException e) {
             return List.of("access: the changes cannot be listed: " + e.detail().getMessage());
-        }
-        try (RecordScan.Records present =
-                new RecordScan(session, snapshot.mesh.global().node()).open(AccessChanges.KINDS)) {
-            present.forEach(changes::present);
         } catch (RecordScan.Interrupted e) {
             throw e.reason();
         }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh;
 
+import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.CountAuditResponse;
@@ -79,14 +80,22 @@ final class SnapshotSaving {
     }
 
     private BackupFile next(BackupFolder folder, Path fresh, Duration fullEvery) {
-        for (SavedHistory history : folder.histories()) {
-            Optional<BackupFile> last = history.clusterId().equals(status.getClusterId())
-                    ? lastIntact(history).filter(this::isInRegistry)
-                    : Optional.empty();
+        List<SavedHistory> own = folder.histories().stream()
+                .filter(history -> history.clusterId().equals(status.getClusterId()))
+                .toList();
+        for (SavedHistory history : own) {
+            Optional<BackupFile> last = lastIntact(history).filter(this::isInRegistry);
             if (last.isPresent()) {
                 return continuing(
                         history, last.get(), Start.after(last.get(), folder.lastSequence()), fresh, fullEvery);
             }
+        }
+        if (!own.isEmpty() && registry.hasCompacted(own.getFirst().newest().revision())) {
+            // Otherwise each backup of a registry with a short journal would be a history that is never pruned.
+            streams.err()
+                    .println("note: the audit history since the last backup is no longer kept; saving a full backup");
+            return full(
+                    fresh, nameOf(fresh), new Start(own.getFirst().id(), -1, ByteString.EMPTY, folder.lastSequence()));
         }
         if (!folder.histories().isEmpty()) {
             streams.err()

@@ -12,23 +12,16 @@ import io.omnirelay.cli.mesh.Session;
 import io.omnirelay.cli.mesh.Without;
 import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Visible;
-import io.omnirelay.cli.snapshot.BackupFolder;
-import io.omnirelay.cli.snapshot.PointChoice;
-import io.omnirelay.cli.snapshot.RecoveryInput;
-import io.omnirelay.cli.snapshot.RestorePoint;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -52,8 +45,8 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
 final class RecoverCommand implements Callable<Integer> {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
+    private static final Duration READINESS_LAG = Duration.ofMillis(1_100);
     private static final Duration STOP_GRACE = Duration.ofSeconds(10);
-    private static final Pattern TOKEN_HASH = Pattern.compile("token-sha256: *[\"']?([0-9a-fA-F]{64})");
 
     @ParentCommand
     QuorumCommand quorum;
@@ -118,7 +111,7 @@ final class RecoverCommand implements Callable<Integer> {
     boolean yes;
 
     @Override
-    public Integer call() throws IOException {
+    public Integer call() throws IOException, InterruptedException {
         MeantQuorum meant = quorum.meantHere();
         meant.tell(quorum.streams());
         Layout layout = Layout.of(meant.directory());
@@ -206,16 +199,30 @@ final class RecoverCommand implements Callable<Integer> {
                     .map(each -> new NodeSpec(each.node(), each.host(), each.httpsPort() - formerPort + port))
                     .toList();
         }
-        return specs.stream().map(NodeSpec::endpoint).toList();
+        // With as many members as before, they keep their names.
+        return IntStream.range(0, specs.size())
+                .mapToObj(i -> new NodeSpec(
+                                specs.size() == former.size()
+                                        ? former.get(i).node()
+                                        : specs.get(i).node(),
+                                specs.get(i).host(),
+                                specs.get(i).httpsPort())
+                        .endpoint())
+                .toList();
     }
 
-    private void requireLost(Layout layout, ClientContext former) {
+    private void requireLost(Layout layout, ClientContext former) throws InterruptedException {
         if (former.endpoints().isEmpty()) {
             return;
         }
         try (Session session = quorum.session(layout)) {
             List<QuorumView.Seen> seen =
                     MemberPoll.askNamed(session.client(), ASK_LIMIT).nodes();
+            if (seen.stream().anyMatch(QuorumView.Seen::ready)) {
+                // A node reports that it is ready for up to a second after it has lost the others.
+                Thread.sleep(READINESS_LAG);
+                seen = MemberPoll.askNamed(session.client(), ASK_LIMIT).nodes();
+            }
             long answering = seen.stream().filter(node -> node.status() != null).count();
             if (answering > seen.size() / 2 || seen.stream().anyMatch(QuorumView.Seen::ready)) {
                 throw RegistryException.of(
@@ -229,38 +236,13 @@ final class RecoverCommand implements Callable<Integer> {
 
     private void recover(Layout layout, ClientContext context, Path scratch) throws IOException {
         Streams streams = quorum.streams();
-        Path survivor = Stream.of(from, from.resolve("data"))
-                .filter(directory -> Files.exists(directory.resolve("identity")))
-                .map(directory -> directory.toAbsolutePath().normalize())
-                .findFirst()
-                .orElse(null);
-        List<String> warnings = new ArrayList<>(otherData(layout, survivor));
-        RecoveryTask.Builder task = RecoveryTask.newBuilder()
-                .setClusterId(context.clusterId())
-                .setReason(reason)
-                .setDryRun(dryRun);
-        if (survivor == null) {
-            readBackup(layout, scratch, task, warnings);
-        } else {
-            task.setSurvivor(survivor.toString());
-        }
-        RecoveredFiles files = new RecoveredFiles(layout, new Layout(scratch.resolve("new")), context, survivor);
-        task.getFinishBuilder()
-                .setCertificatesFrom(
-                        Timestamps.fromMillis(files.prepare(sharedHosts).toEpochMilli()))
-                .setLeaveReplication(leaveReplication)
-                .setSkipLeaseWait(skipLeaseWait);
-        for (Endpoint member : context.endpoints()) {
-            task.addDirectories(files.data(member.node()).toString())
-                    .getFinishBuilder()
-                    .addMembers(member.node());
-        }
-        if (!dryRun) {
-            stopNodes(layout);
-        }
-        RecoveryReport report = RecoveryProcess.run(task.build(), scratch, streams.environment());
-        warnings.addAll(files.warnings());
-        RecoveryNotice.print(from, context.endpoints(), report, warnings, streams.out());
+        RecoverySource source = RecoverySource.of(from, history, layout, context.clusterId(), scratch, streams);
+        // Nodes are stopped only after the confirmation. While they run, the result is only a preview.
+        boolean isPreview = dryRun || !running(layout).isEmpty();
+        Built built = build(source, layout, context, scratch.resolve("first"), isPreview);
+        List<String> warnings = Stream.concat(source.warnings().stream(), built.files().warnings().stream())
+                .toList();
+        RecoveryNotice.print(from, context.endpoints(), built.report(), warnings, streams.out());
         if (dryRun) {
             streams.out().println("This was a dry run: nothing was changed.");
             return;
@@ -268,67 +250,57 @@ final class RecoverCommand implements Callable<Integer> {
         if (!yes) {
             confirm(context);
         }
+        if (isPreview) {
+            QuorumFiles.delete(scratch.resolve("first"));
+            stopNodes(layout);
+            built = build(source, layout, context, scratch.resolve("second"), false);
+        }
         Path aside = layout.directory().resolve("before-recovery-" + System.currentTimeMillis());
-        files.install(aside);
+        built.files().install(aside);
         streams.out()
-                .println("Recovered the quorum." + (Files.exists(aside) ? " Its former files are in " + aside : ""));
+                .println("Recovered the quorum up to revision " + built.report().getLastRevision()
+                        + ". Revisions, fencing tokens and epochs continue at "
+                        + built.report().getFirstRevision() + ".");
+        if (Files.exists(aside)) {
+            streams.out().println("The former files are in " + aside);
+        }
+    }
+
+    private record Built(RecoveredFiles files, RecoveryReport report) {}
+
+    private Built build(RecoverySource source, Layout layout, ClientContext context, Path work, boolean isPreview)
+            throws IOException {
+        RecoveredFiles files = new RecoveredFiles(layout, new Layout(work.resolve("new")), context, source.survivor());
+        RecoveryTask.Builder task = source.task().toBuilder().setReason(reason).setDryRun(isPreview);
+        task.getBeginBuilder()
+                .setCertificatesFrom(
+                        Timestamps.fromMillis(files.prepare(sharedHosts).toEpochMilli()))
+                .setLeaveReplication(leaveReplication)
+                .setSkipLeaseWait(skipLeaseWait);
+        for (Endpoint member : context.endpoints()) {
+            task.addDirectories(files.data(member.node()).toString())
+                    .getBeginBuilder()
+                    .addMembers(member.node());
+        }
+        return new Built(
+                files, RecoveryProcess.run(task.build(), work, quorum.streams().environment()));
     }
 
     private void confirm(ClientContext context) {
         Confirmation.require("recover", context.name(), quorum.streams());
     }
 
-    private static List<String> otherData(Layout layout, @Nullable Path survivor) throws IOException {
-        NodeMarks marks = new NodeMarks(layout);
-        List<String> others = marks.nodes().stream()
-                .filter(node -> marks.hasData(node) && !marks.isRemoved(node))
-                .filter(node ->
-                        survivor == null || !MeantQuorum.isSame(layout.identity(node), survivor.resolve("identity")))
-                .toList();
-        return others.isEmpty()
-                ? List.of()
-                : List.of("There are also data of " + String.join(", ", others) + ", which may be newer; compare with"
-                        + " --dry-run. If a majority has its data, omnirelay quorum up starts it and loses nothing.");
-    }
-
-    private void readBackup(Layout layout, Path scratch, RecoveryTask.Builder task, List<String> warnings)
-            throws IOException {
-        Streams streams = quorum.streams();
-        try (BackupFolder folder = BackupFolder.open(from, streams.in())) {
-            RestorePoint point = new PointChoice(
-                            folder,
-                            history,
-                            task.getClusterId(),
-                            note -> streams.err().println(Visible.line(note)))
-                    .newest();
-            if (!point.clusterId().equals(task.getClusterId())) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "the backup is of cluster " + point.clusterId() + ", but " + layout.directory() + " is of "
-                                + task.getClusterId(),
-                        "Name that cluster's directory with --data, or use: omnirelay mesh snapshot restore.");
-            }
-            point.check();
-            String access = Files.exists(layout.accessYaml()) ? Files.readString(layout.accessYaml()) : "";
-            List<String> hashes = TOKEN_HASH
-                    .matcher(access)
-                    .results()
-                    .map(hash -> hash.group(1).toLowerCase(Locale.ROOT))
-                    .toList();
-            Path parts = scratch.resolve("backup");
-            long lost = RecoveryInput.write(point, hashes, parts);
-            if (lost > 0) {
-                warnings.add("The backup has no hash for " + lost + " of its tokens. They must be issued again.");
-            }
-            task.setBackupParts(parts.toString())
-                    .getFinishBuilder()
-                    .setCounters(point.file().header().getCounters());
-        }
+    private static List<NodeProcess> running(Layout layout) throws IOException {
+        return new NodeMarks(layout)
+                .nodes().stream()
+                        .map(node -> new NodeProcess(layout, node))
+                        .filter(process -> process.find().isPresent() || process.isHeld())
+                        .toList();
     }
 
     private void stopNodes(Layout layout) throws IOException {
-        for (String node : new NodeMarks(layout).nodes()) {
-            NodeProcess process = new NodeProcess(layout, node);
+        for (NodeProcess process : running(layout)) {
+            String node = process.node();
             process.find()
                     .ifPresent(
                             running -> quorum.streams().out().println(node + " " + process.stop(running, STOP_GRACE)));

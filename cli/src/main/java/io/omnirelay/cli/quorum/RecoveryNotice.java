@@ -28,7 +28,6 @@ final class RecoveryNotice {
                         .collect(Collectors.joining(", ")));
         out.println("Lost: every change after revision " + report.getLastRevision()
                 + ". A credential that was revoked later is valid again, and one that was issued later is not.");
-        out.println("Revisions, fencing tokens and epochs continue at " + report.getFirstRevision() + ".");
         long seconds = Math.ceilDiv(report.getLeaseWaitMs(), 1_000);
         out.println("Leaders and workers lose their leases and register again"
                 + (seconds == 0 ? "." : ", after at most " + Names.of(Durations.fromSeconds(seconds)) + "."));

@@ -65,8 +65,7 @@ public final class PointChoice {
             notes.accept("note: this is history " + history.id() + ", one of " + histories.size()
                     + " in the directory; omnirelay mesh snapshot list shows them, and --history chooses another");
         }
-        return history.point(newest.get(), newest.get().revision())
-                .orElseThrow(() -> notHeld("the backup is of a registry without any revision"));
+        return history.point(newest.get(), newest.get().revision()).orElseThrow();
     }
 
     /** @throws RegistryException INVALID_REQUEST unless all histories that can restore the revision agree on it */

@@ -2,8 +2,9 @@ package io.omnirelay.cli.snapshot;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.meshkit.v1.BackupPart;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CredentialHash;
+import io.meshkit.v1.RecoverLoad;
 import io.meshkit.v1.RegistryRecord;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -28,7 +29,7 @@ public final class RecoveryInput {
     private final OutputStream out;
     private final Map<String, CredentialHash> hashes = new HashMap<>();
     private final List<String> fileHashes;
-    private BackupPart.Builder part = BackupPart.newBuilder();
+    private RecoverLoad.Builder part = RecoverLoad.newBuilder();
     private int partBytes;
     private long tokensLost;
 
@@ -51,14 +52,19 @@ public final class RecoveryInput {
     }
 
     private long write(RestorePoint point) {
-        point.file().read(new BackupFile.Reader() {
-            @Override
-            public void credential(CredentialHash hash) {
-                hashes.put(hash.getKind() + " " + hash.getId(), hash);
-            }
-        });
+        // The newest file lacks the hashes if it was saved without mesh.admin.
         for (BackupFile file : point.history().auditFiles(point.file())) {
-            file.readEntries(entry -> add(entry, () -> part.getHistoryBuilder().addEntries(entry)));
+            file.read(new BackupFile.Reader() {
+                @Override
+                public void credential(CredentialHash hash) {
+                    hashes.put(hash.getKind() + " " + hash.getId(), hash);
+                }
+
+                @Override
+                public void entry(AuditEntry entry) {
+                    add(entry, () -> part.addEntries(entry));
+                }
+            });
         }
         flush();
         List<CredentialHash> used = new ArrayList<>();
@@ -68,11 +74,11 @@ public final class RecoveryInput {
             if (hash.isEmpty() && (record.hasToken() || record.hasJoinToken())) {
                 tokensLost++;
             } else {
-                add(record, () -> part.getRecordsBuilder().addRecords(record));
+                add(record, () -> part.addRecords(record));
             }
         });
         flush();
-        used.forEach(hash -> add(hash, () -> part.getCredentialsBuilder().addHashes(hash)));
+        used.forEach(hash -> add(hash, () -> part.addHashes(hash)));
         flush();
         return tokensLost;
     }
@@ -110,7 +116,7 @@ public final class RecoveryInput {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        part = BackupPart.newBuilder();
+        part = RecoverLoad.newBuilder();
         partBytes = 0;
     }
 }

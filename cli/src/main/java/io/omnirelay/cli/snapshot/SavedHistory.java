@@ -144,7 +144,8 @@ public final class SavedHistory {
 
     /** The records at a revision in the file's history; empty if they cannot be restored. */
     public Optional<RestorePoint> point(BackupFile file, long revision) {
-        if (revision < Math.max(1, file.header().getHistoryAfter()) || revision > file.revision()) {
+        long first = Math.min(file.revision(), Math.max(1, file.header().getHistoryAfter()));
+        if (revision < first || revision > file.revision()) {
             return Optional.empty();
         }
         if (!file.header().getFull() || revision < file.reachableBackwards()) {

@@ -143,6 +143,15 @@ public final class Restoration {
         kind.onChange(context, ref, null, record);
     }
 
+    /** Stages another state of a record, with its header as it is. */
+    public <T extends Message> void replace(RecordRef<T> ref, T before, T after) {
+        RecordKind<T> kind = ref.kind();
+        overlay.put(Tables.RECORDS, ref.key(), Bytes.of(after));
+        kind.indexKeys(before).forEach(key -> overlay.delete(Tables.INDEX, key));
+        kind.indexKeys(after).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
+        kind.onChange(context, ref, before, after);
+    }
+
     /** Lets nobody go on from a revision before this one, and has rights and policies read again. */
     public void finish(long revision) {
         counters.restore = null;

@@ -101,6 +101,10 @@ public final class FailoverHandlers {
     }
 
     private static @Nullable ErrorDetail invalidate(CommandContext context, InvalidateRegionRequest request) {
+        ErrorDetail tooLarge = RegionChecks.refusalAtLevel2(context, "newer", request.getNewer());
+        if (tooLarge != null) {
+            return tooLarge;
+        }
         RegionRow row = context.region().row();
         Topology own = Topology.of(context.view());
         Topology newer = new Topology(request.getNewer());

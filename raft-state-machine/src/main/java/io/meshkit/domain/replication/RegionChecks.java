@@ -1,16 +1,20 @@
 package io.meshkit.domain.replication;
 
 import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.Replication;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Errors in what a request says about regions, whatever the state. */
 final class RegionChecks {
@@ -20,7 +24,7 @@ final class RegionChecks {
     private static final long NUMBER_MAX = FencingFloor.MAX;
 
     /** The limit of members that know only feature level 2. */
-    static final long NUMBER_MAX_AT_LEVEL_2 = 1L << 50;
+    private static final long NUMBER_MAX_AT_LEVEL_2 = 1L << 50;
 
     private RegionChecks() {}
 
@@ -54,6 +58,19 @@ final class RegionChecks {
     }
 
     static void replication(String field, Replication record, Check check) {
+        replication(field, record, NUMBER_MAX, check);
+    }
+
+    /** The error with which members that know only feature level 2 refuse the record, while they may exist; or null. */
+    static @Nullable ErrorDetail refusalAtLevel2(CommandContext context, String field, Replication record) {
+        Check check = new Check();
+        if (context.featureLevel() < FeatureLevel.RECOVERY) {
+            replication(field, record, NUMBER_MAX_AT_LEVEL_2, check);
+        }
+        return check.error().orElse(null);
+    }
+
+    private static void replication(String field, Replication record, long numberMax, Check check) {
         Topology topology = new Topology(record);
         check.that(
                         topology.epoch() > 0
@@ -67,7 +84,7 @@ final class RegionChecks {
                     String at = field + ".regions[" + i + "]";
                     region(at, record.getRegions(i), check);
                     check.number(at + ".number", record.getRegions(i).getNumber(), 1, Topology.STRIDE - 1)
-                            .atMost(NUMBER_MAX, record.getRegions(i).getGrantsAbove(), at + ".grantsAbove", "grants");
+                            .atMost(numberMax, record.getRegions(i).getGrantsAbove(), at + ".grantsAbove", "grants");
                 });
         ReplicatedScope.check(field + ".scope", record.getScope(), check);
     }

@@ -4,7 +4,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.kernel.Topology;
@@ -160,12 +159,9 @@ public final class RegionHandlers {
 
     private static @Nullable ErrorDetail follow(CommandContext context, FollowPrimaryRequest request) {
         Replication record = request.getReplication();
-        if (context.featureLevel() < FeatureLevel.RECOVERY
-                && record.getRegionsList().stream()
-                        .anyMatch(region -> region.getGrantsAbove() > RegionChecks.NUMBER_MAX_AT_LEVEL_2)) {
-            return Errors.precondition(
-                    "the primary's lease ids need feature level " + FeatureLevel.RECOVERY,
-                    "upgrade every member, then: omnirelay quorum upgrade finalize");
+        ErrorDetail tooLarge = RegionChecks.refusalAtLevel2(context, "replication", record);
+        if (tooLarge != null) {
+            return tooLarge;
         }
         Region self = record.getRegionsList().stream()
                 .filter(region -> Tokens.hasKey(context.view(), region.getQuorumId()))

@@ -1,5 +1,8 @@
 package io.meshkit.domain.restore;
 
+import static io.meshkit.domain.records.ShardKind.SHARD;
+
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.Check;
@@ -24,15 +27,16 @@ import io.meshkit.domain.replication.RegionHandlers;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
-import io.meshkit.v1.BackupPart;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;
-import io.meshkit.v1.RecoverFinish;
+import io.meshkit.v1.RecoverBegin;
+import io.meshkit.v1.RecoverLoad;
 import io.meshkit.v1.RecoverRequest;
+import io.meshkit.v1.RecoverResponse;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.Replication;
-import io.meshkit.v1.UpkeepResponse;
+import io.meshkit.v1.Shard;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +45,13 @@ import org.jspecify.annotations.Nullable;
  * Turns the last known state of a lost quorum into the first state of its successor (ADR-0037).
  *
  * <p>Unlike a restore, it keeps credentials and everything else that identifies the quorum. Only leaderships and workers
- * end, because the lost quorum may have given their scopes and shards to others.
+ * end, and shards get new epochs, because the lost quorum may have given their scopes and shards to others.
  */
 public final class RecoverHandler implements CommandHandler<RecoverRequest> {
     /** The SDK's default TTL, for leaders and workers that the state does not know. */
     private static final long LEASE_WAIT_MS_MIN = 10_000;
+
+    private static final int SHARDS_PER_STEP = 1_000;
 
     @Override
     public RecoverRequest requestPrototype() {
@@ -54,33 +60,43 @@ public final class RecoverHandler implements CommandHandler<RecoverRequest> {
 
     @Override
     public Message responsePrototype() {
-        return UpkeepResponse.getDefaultInstance();
+        return RecoverResponse.getDefaultInstance();
     }
 
     @Override
     public void check(RecoverRequest request, Check check) {
-        check.that(request.hasLoad() || request.hasFinish(), "finish", "the request has no step", "load or finish");
-        RestoreHandler.checkKnown(request.getLoad().getRecords().getRecordsList(), check);
+        check.that(
+                request.getStepCase() != RecoverRequest.StepCase.STEP_NOT_SET,
+                "begin",
+                "the request has no step",
+                "load, begin or shardsAfter");
+        RestoreHandler.checkKnown(request.getLoad().getRecordsList(), check);
     }
 
     @Override
     public Reply decide(CommandContext context, RecoverRequest request) {
+        RecoverResponse.Builder response = RecoverResponse.newBuilder();
         ErrorDetail refused = null;
-        if (request.hasLoad()) {
-            load(context, request.getLoad());
-        } else {
-            refused = finish(context, request.getFinish());
+        switch (request.getStepCase()) {
+            case LOAD -> load(context, request.getLoad());
+            case BEGIN -> refused = begin(context, request.getBegin());
+            case SHARDS_AFTER -> response.setNextKey(renewShards(context, request.getShardsAfter()));
+            case STEP_NOT_SET -> throw new IllegalStateException("checked before");
         }
         return refused == null
-                ? new Reply.Accepted(UpkeepResponse.newBuilder(), "", context.nextRevision() - 1)
+                ? new Reply.Accepted(response, "", context.nextRevision() - 1)
                 : new Reply.Rejected(refused);
     }
 
-    private static void load(CommandContext context, BackupPart part) {
+    private static void load(CommandContext context, RecoverLoad part) {
         Restoration restoration = context.restoration();
-        part.getHistory().getEntriesList().forEach(restoration::load);
-        part.getCredentials().getHashesList().forEach(hash -> CredentialHashes.put(context, hash));
-        for (RegistryRecord record : part.getRecords().getRecordsList()) {
+        part.getEntriesList().forEach(restoration::load);
+        part.getHashesList().forEach(hash -> CredentialHashes.put(context, hash));
+        for (RegistryRecord record : part.getRecordsList()) {
+            if (record.hasApproval()) {
+                // The mutation that it approves is in no backup, so it must be requested again.
+                continue;
+            }
             RecordRef<Message> ref = RecordKinds.refOf(record);
             restoration.put(ref, RecordKinds.unwrap(record));
             if (ref.kind().governsAccess()) {
@@ -90,21 +106,46 @@ public final class RecoverHandler implements CommandHandler<RecoverRequest> {
         }
     }
 
-    private static @Nullable ErrorDetail finish(CommandContext context, RecoverFinish finish) {
+    private static @Nullable ErrorDetail begin(CommandContext context, RecoverBegin begin) {
         Replication replication = Topology.of(context.view()).record();
-        long floor = FencingFloor.of(context, finish.getCounters());
-        ErrorDetail refused = refusal(context, replication, finish.getLeaveReplication());
-        if (refused != null || FencingFloor.refusal(floor) != null) {
-            return refused == null ? FencingFloor.refusal(floor) : refused;
+        long floor = FencingFloor.of(context, begin.getCounters());
+        ErrorDetail refused = refusal(context, replication, begin.getLeaveReplication());
+        refused = refused == null ? FencingFloor.refusal(floor) : refused;
+        if (refused != null) {
+            return refused;
         }
         context.restoration().advance(floor);
         if (replication.getRegionsCount() > 0) {
             RegionHandlers.detach(context, replication);
         }
-        endHolders(context, finish.getSkipLeaseWait());
-        FormerMembers.replace(context, finish.getMembersList(), Times.unixMs(finish.getCertificatesFrom()));
-        context.restoration().finish(context.nextRevision());
+        endHolders(context, begin.getSkipLeaseWait());
+        FormerMembers.replace(context, begin.getMembersList(), Times.unixMs(begin.getCertificatesFrom()));
         return null;
+    }
+
+    /**
+     * Gives shards epochs above the floor, because the lost quorum may have moved them later.
+     *
+     * @return the key of the last one; empty if there are no more, and then the recovery has ended
+     */
+    private static ByteString renewShards(CommandContext context, ByteString afterKey) {
+        byte[] prefix = {(byte) SHARD.tag()};
+        byte[] from = afterKey.isEmpty() ? prefix : Keys.after(afterKey.toByteArray());
+        List<Shard> shards = new ArrayList<>();
+        try (Cursor rows = context.view().scan(Tables.RECORDS, from, Keys.prefixEnd(prefix))) {
+            while (shards.size() < SHARDS_PER_STEP && rows.next()) {
+                shards.add(Bytes.parse(Shard.parser(), rows.value()));
+            }
+        }
+        for (Shard shard : shards) {
+            context.restoration().replace(SHARD.refOf(shard), shard, RestoredRecords.renewed(context, SHARD, shard));
+        }
+        if (shards.size() == SHARDS_PER_STEP) {
+            return ByteString.copyFrom(SHARD.refOf(shards.getLast()).key());
+        }
+        context.restoration().finish(context.nextRevision());
+        context.event();
+        return ByteString.EMPTY;
     }
 
     private static @Nullable ErrorDetail refusal(CommandContext context, Replication replication, boolean mayLeave) {

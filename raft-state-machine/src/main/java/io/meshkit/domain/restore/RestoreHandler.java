@@ -116,8 +116,9 @@ public final class RestoreHandler implements CommandHandler<RestoreRequest> {
         boolean isSameQuorum = Tokens.hasKey(context.view(), begin.getClusterId());
         if (isLevel3) {
             boolean mayUndoRevocation =
-                    interrupted == null ? RestoredRecords.mayHaveRevoked(context) : interrupted.getSkipsAccess();
+                    interrupted == null ? RestoredRecords.mayHaveRevoked(context) : interrupted.getMayHaveRevoked();
             row.setBeganAtMs(context.timeMs())
+                    .setMayHaveRevoked(mayUndoRevocation)
                     .setSkipsAccess(mayUndoRevocation && !begin.getRestoreAccess())
                     // A quorum knows its own leases better than its backup does.
                     .setWaitsForBackupLeases(!isSameQuorum && !begin.getSkipLeaseWait())

@@ -146,16 +146,22 @@ final class RestoredRecords {
         if (kind.exists(context.view(), ref)) {
             return false;
         }
-        T next = (T) asOfNow(context, inside);
-        if (!next.equals(record)) {
-            RecordMeta meta = kind.meta(record).toBuilder()
-                    .setModRevision(
-                            Math.max(context.nextRevision(), kind.meta(record).getModRevision() + 1))
-                    .build();
-            next = kind.derive(kind.withMeta(next, meta));
-        }
-        context.restoration().put(ref, next);
+        context.restoration().put(ref, renewed(context, kind, record));
         return true;
+    }
+
+    /** The record as it is from now on, with a new etag if it differs. */
+    @SuppressWarnings("unchecked") // The result has the type of the record.
+    static <T extends Message> T renewed(CommandContext context, RecordKind<T> kind, T record) {
+        T next = (T) asOfNow(context, record);
+        if (next.equals(record)) {
+            return record;
+        }
+        RecordMeta meta = kind.meta(record).toBuilder()
+                .setModRevision(
+                        Math.max(context.nextRevision(), kind.meta(record).getModRevision() + 1))
+                .build();
+        return kind.derive(kind.withMeta(next, meta));
     }
 
     /** The record without what only held at the time of the backup. */

@@ -110,6 +110,10 @@ public final class OfflineReplica implements AutoCloseable {
         return store;
     }
 
+    public void write(WriteBatch batch) {
+        store.write(batch);
+    }
+
     /** @param nowMs the log time of the command, Unix ms */
     public CommandOutcome apply(Command command, long nowMs) {
         position = new LogPosition(position.term(), position.index() + 1);

@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.RegistryCounters;
+import io.meshkit.v1.RestoreBegin;
+import io.meshkit.v1.RestoreRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -85,6 +90,33 @@ class RetentionTest {
     void byCount_theNewestStay() {
         assertThat(keepFrom(new Retention(100, 0, 0))).hasValue(REVISIONS - 99);
         assertThat(keepFrom(new Retention(1, 0, 0))).hasValue(REVISIONS);
+    }
+
+    @Test
+    void revisionsThatARestoreHasSkipped_areNotCounted() {
+        replica.apply(Commands.withRequestId(
+                Commands.ofSystem(
+                        RaiseFeatureLevelRequest.newBuilder()
+                                .setLevel(FeatureLevel.NEWEST)
+                                .build(),
+                        "meshkit:test"),
+                "raise"));
+        RestoreBegin begin = RestoreBegin.newBuilder()
+                .setReplace(true)
+                .setCounters(RegistryCounters.newBuilder().setRevision(1_000_000_000))
+                .build();
+        replica.apply(Commands.withRequestId(
+                Commands.wrap(
+                        RestoreRequest.newBuilder()
+                                .setRestoreId("r")
+                                .setBegin(begin)
+                                .build(),
+                        "tester"),
+                "begin"));
+
+        assertThat(keepFrom(new Retention(REVISIONS + 2, 0, 0))).isEmpty();
+        assertThat(keepFrom(new Retention(2, 0, 0))).hasValue(REVISIONS + 1);
+        assertThat(keepFrom(new Retention(1, 0, 0))).hasValue(1_000_000_001);
     }
 
     @Test

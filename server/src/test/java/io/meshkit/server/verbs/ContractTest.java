@@ -164,10 +164,11 @@ class ContractTest {
     }
 
     @Test
-    void verbs_readVerbs_needAtMostRead() {
+    void verbs_readVerbs_needAtMostRead_exceptForTheHashesOfTokens() {
         assertThat(verbs())
-                .filteredOn(verb -> verb.kind() == VerbKind.VERB_KIND_READ)
-                .allMatch(verb -> Scopes.atMostRead(verb.scope()));
+                .filteredOn(verb -> verb.kind() == VerbKind.VERB_KIND_READ && !Scopes.atMostRead(verb.scope()))
+                .extracting(Verb::name)
+                .containsExactly("ListCredentialHashes");
     }
 
     private static final class Scopes {
