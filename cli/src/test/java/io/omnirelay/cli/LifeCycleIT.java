@@ -52,12 +52,17 @@ class LifeCycleIT {
     }
 
     @Test
-    void revisionBeforeARestore_isExact() throws Exception {
+    void revisionBeforeARestore_isExact_orRefusedOnceItsFullBackupIsGone() throws Exception {
         run(WRITE, SAVE, WRITE, WRITE, WRITE);
         long before = operator.lastWrite();
         run(RESTORE_NEWEST, SAVE);
 
         assertThat(operator.restoreRevision(before).exitCode()).isZero();
+
+        run(WRITE, WRITE);
+        before = operator.lastWrite();
+        run(RESTORE_NEWEST, SAVE_AND_PRUNE);
+        assertThat(operator.restoreRevision(before).err()).contains("do not hold revision");
     }
 
     @Test
