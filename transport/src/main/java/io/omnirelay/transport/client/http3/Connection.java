@@ -2,14 +2,12 @@ package io.omnirelay.transport.client.http3;
 
 import io.grpc.Attributes;
 import io.grpc.Grpc;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.handler.codec.http3.Http3;
-import io.netty.handler.codec.http3.Http3ErrorCode;
 import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicConnectionCloseEvent;
 import io.netty.handler.codec.quic.QuicStreamChannel;
@@ -168,10 +166,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes now; what is under way is lost. */
+    /**
+     * Closes now; calls in flight are lost.
+     *
+     * <p>The close uses QUIC's NO_ERROR and not HTTP/3's. Until the server has confirmed the handshake, quiche can
+     * answer an application's close with acknowledgements without end, and Netty does not tell when that is over.
+     */
     void close() {
         if (channel != null) {
-            channel.close(true, Http3ErrorCode.H3_NO_ERROR.code(), Unpooled.EMPTY_BUFFER);
+            channel.close();
         }
     }
 
