@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -132,12 +133,34 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         }
         attempts++;
         try {
-            Metadata headers = context.headers();
-            permit.choose(route -> send(permit, route, headers));
+            sendWhenRouted(permit, context.headers());
         } catch (RuntimeException e) {
             permit.end();
             broken(e);
         }
+    }
+
+    /** Setting up a transport can take seconds, and the deadline covers that as well. */
+    private void sendWhenRouted(AttemptPermit permit, Metadata headers) {
+        AtomicBoolean waiting = new AtomicBoolean(true);
+        permit.choose(route -> {
+            if (waiting.getAndSet(false)) {
+                send(permit, route, headers);
+            }
+        });
+        if (!waiting.get()) {
+            return;
+        }
+        Runnable tooLate = () -> {
+            if (waiting.getAndSet(false)) {
+                permit.end();
+                if (!result.isDone()) {
+                    giveUp(Failures.tooLate(permit.node()), lastInfo);
+                }
+            }
+        };
+        // A client that is closed runs no timers, but it gives every waiting attempt a route.
+        context.later(tooLate, deadlineNanos - context.nanoTime());
     }
 
     /** Sends the attempt; from here on it may have been applied. */

@@ -20,7 +20,7 @@ public interface NodeTransport {
     /**
      * Finds the route of an attempt, before anything of it is sent: an attempt is never moved from one to another.
      *
-     * @param then called once, now or within a second, on a thread where it must not block
+     * @param then called once, now or when a transport is set up, on a thread where it must not block
      */
     void choose(Consumer<Route> then);
 

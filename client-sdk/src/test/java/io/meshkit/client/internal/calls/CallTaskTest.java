@@ -126,6 +126,26 @@ class CallTaskTest {
     }
 
     @Test
+    void deadlineWhileTheTransportIsSetUp_isKept_andTheCallIsNeverSent() {
+        FakeCalls calls = new FakeCalls("a");
+        calls.dialer("a").routesAfter = Duration.ofSeconds(7);
+        CompletableFuture<?> hurried = call(calls, SETTINGS.withDeadline(Duration.ofSeconds(3)));
+        CompletableFuture<?> patient = call(calls, SETTINGS);
+
+        calls.time.pass(Duration.ofMillis(2_999));
+        assertThat(hurried).isNotDone();
+        calls.time.pass(Duration.ofMillis(1));
+
+        assertThat(hurried).isDone();
+        assertThat(failure(hurried).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+        assertThat(failure(hurried).detail().getApplied()).isEqualTo(Applied.APPLIED_NO);
+
+        calls.time.pass(Duration.ofSeconds(60));
+        assertThat(patient).isCompleted();
+        assertThat(calls.attempts()).isEqualTo(1);
+    }
+
+    @Test
     void scoutIsCancelled_anotherGoesInItsPlace() {
         FakeCalls calls = new FakeCalls("a");
         Dialer dialer = calls.dialer("a");

@@ -111,9 +111,17 @@ final class FakeCalls implements CallContext {
 
         Duration refusesAfter = Duration.ZERO;
 
+        /** How long it takes to set up the transport. */
+        Duration routesAfter = Duration.ZERO;
+
         @Override
         public void choose(Consumer<Route> then) {
-            then.accept(new Route(TransportKind.GRPC, this, null));
+            Route route = new Route(TransportKind.GRPC, this, null);
+            if (routesAfter.isZero()) {
+                then.accept(route);
+            } else {
+                time.later(() -> then.accept(route), routesAfter.toNanos());
+            }
         }
 
         @Override
