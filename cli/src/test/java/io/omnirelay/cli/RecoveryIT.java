@@ -143,6 +143,9 @@ class RecoveryIT {
         kill("node-1", "node-2");
         Path formerMember = Files.move(quorum.resolve("node-2"), directory.resolve("former-member"));
         DurableFiles.deleteTree(quorum.resolve("node-1/data"));
+        assertThat(cli.run("quorum", "recover", "--from", quorum.toString(), "--dry-run")
+                        .err())
+                .contains("neither a member's data directory nor a directory of backups");
         recover("two lost disks", quorum.resolve("node-3/data"));
 
         cli.ok("mesh", "peers", "get", "last-write");
@@ -221,6 +224,7 @@ class RecoveryIT {
         long begun = System.nanoTime();
         String said = cli.ok("quorum", "recover", "--from", source.toString(), "--yes", "--wait", "180");
         long served = System.nanoTime();
+        assertThat(said).doesNotContain("samples/", "no audit entries");
         long floor = Long.parseLong(said.replaceFirst("(?s).*continue at (\\d+).*", "$1"));
         Eventually.holds("the applications hold everything again", () -> allHeldFrom(floor));
         System.out.printf(

@@ -313,7 +313,7 @@ class SnapshotIT {
         done(second, "mesh", "snapshot", "save", backups, "--keep", "1ms", "--prune-other-histories");
         assertThat(run(second, "mesh", "snapshot", "restore", backups, "--history", history)
                         .err())
-                .contains("have no history " + history);
+                .contains("have no history " + history, "Choose one of: ");
     }
 
     @Test
@@ -394,6 +394,49 @@ class SnapshotIT {
         Cli.Result gap = run(second, "mesh", "snapshot", "restore", backups.toString(), "--time", times.get(2));
         assertThat(gap.exitCode()).isEqualTo(2);
         assertThat(gap.err()).contains("have a gap there");
+    }
+
+    @Test
+    void restore_namesTheTimeOfItsRevision_andNotThatOfTheNextBackup() throws Exception {
+        String backups = backups().toString();
+        done(first, "mesh", "peers", "register", "a");
+        done(first, "mesh", "snapshot", "save", backups);
+        String ofFirst = done(second, "mesh", "snapshot", "restore", backups, "--dry-run");
+        String revision = ofFirst.replaceFirst("(?s).*as of revision (\\d+).*", "$1");
+        // Times are shown in seconds.
+        long savedIn = Instant.now().getEpochSecond();
+        Eventually.holds("the next second has begun", () -> Instant.now().getEpochSecond() > savedIn);
+        done(first, "mesh", "peers", "register", "b");
+        done(first, "mesh", "snapshot", "save", backups);
+
+        assertThat(done(second, "mesh", "snapshot", "restore", backups, "--revision", revision, "--dry-run"))
+                .isEqualTo(ofFirst);
+    }
+
+    @Test
+    void missingDirectory_isNotTakenForAFile() {
+        Path missing = directory.resolve("missing");
+
+        Cli.Result slash = run(first, "mesh", "snapshot", "save", missing + "/");
+        Cli.Result keep = run(first, "mesh", "snapshot", "save", missing.toString(), "--keep", "30d");
+
+        assertThat(slash.exitCode()).isEqualTo(2);
+        assertThat(slash.err()).contains("there is no directory");
+        assertThat(keep.err()).contains("--keep needs a directory");
+        assertThat(missing).doesNotExist();
+    }
+
+    @Test
+    void pipeThatIsClosed_failsTheSave() throws Exception {
+        OutputStream closed = OutputStream.nullOutputStream();
+        closed.close();
+
+        Cli.Result result = new Cli(directory)
+                .with("OMNIRELAY_CONTEXT", first.clientYaml().toString())
+                .runInto(closed, "mesh", "snapshot", "save", "-");
+
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(result.err()).contains("the backup is incomplete");
     }
 
     @Test

@@ -16,6 +16,8 @@ import io.omnirelay.cli.snapshot.BackupFolder;
 import io.omnirelay.cli.snapshot.PointChoice;
 import io.omnirelay.cli.snapshot.SavedHistory;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,9 +26,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
+import picocli.CommandLine.TypeConversionException;
 
 /** {@code omnirelay mesh snapshot}. */
 @Command(
@@ -53,7 +57,10 @@ final class SnapshotCommand {
             },
             footer = {"", "A backup holds the hashes of tokens, but neither tokens nor keys."})
     int save(
-            @Parameters(paramLabel = "FILE|DIR", description = "A directory must exist. - is standard output.")
+            @Parameters(
+                            paramLabel = "FILE|DIR",
+                            converter = Target.class,
+                            description = "A directory must exist. - is standard output.")
                     Path target,
             @Option(
                             names = "--full-every",
@@ -84,10 +91,10 @@ final class SnapshotCommand {
         boolean isStandardOutput = target.equals(BackupFolder.STANDARD_STREAM);
         boolean isDirectory = !isStandardOutput && Files.isDirectory(target);
         if (!isDirectory && (fullEvery != null || keep != null)) {
-            throw GlobalOptions.invalid(
-                    fullEvery != null ? "--full-every" : "--keep",
-                    String.valueOf(fullEvery != null ? fullEvery : keep),
-                    "a directory that exists as the target: " + target + " is none");
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    (fullEvery != null ? "--full-every" : "--keep") + " needs a directory, and " + target + " is none",
+                    "Make the directory first, or leave the option out to save one file.");
         }
         if (pruneOthers && kept == null) {
             throw GlobalOptions.invalid("--prune-other-histories", "true", "--keep with it");
@@ -100,7 +107,7 @@ final class SnapshotCommand {
             SnapshotSaving saving = new SnapshotSaving(session, mesh, bytesPerSecond);
             // The output holds the backup alone, so nothing else is printed.
             if (isStandardOutput || (target.equals(Path.of("/dev/stdout")) && !streams.outTerminal())) {
-                saving.toStream(streams.out());
+                toStandardOutput(saving, streams.out());
                 return 0;
             }
             if (OutputFile.isStream(target)) {
@@ -120,6 +127,35 @@ final class SnapshotCommand {
             }
         }
         return 0;
+    }
+
+    private static void toStandardOutput(SnapshotSaving saving, PrintStream out) {
+        try {
+            saving.toStream(out);
+        } catch (UncheckedIOException e) {
+            if (!out.checkError()) {
+                throw e;
+            }
+        }
+        // Other commands ignore a reader that stops early, but a backup is useless without its end.
+        if (out.checkError()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "the backup is incomplete: standard output was closed, or its disk is full",
+                    "Check the program or the file that receives it.");
+        }
+    }
+
+    /** A path drops its final slash, so a missing directory would be taken for the name of a file. */
+    static final class Target implements ITypeConverter<Path> {
+        @Override
+        public Path convert(String text) {
+            Path path = Path.of(text);
+            if (text.endsWith("/") && !Files.isDirectory(path)) {
+                throw new TypeConversionException("there is no directory " + text + "; make it first");
+            }
+            return path;
+        }
     }
 
     private void remove(List<BackupFile> files) {

@@ -134,11 +134,11 @@ final class SnapshotSaving {
                 OutputFile.write(fresh, nameOf(fresh), out -> registry.writeIncrement(out, start));
                 BackupFile increment = BackupFile.open(fresh, nameOf(fresh));
                 SavedHistory extended = history.with(increment);
-                // It is not restorable if the registry has been restored since the last backup.
                 if (extended.isRestorable(increment)) {
                     extended.verify(increment);
                     return increment;
                 }
+                streams.err().println("note: the registry was restored since the last backup; saving a full backup");
             } catch (RegistryException e) {
                 if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.CORRUPTION) {
                     throw e;

@@ -47,6 +47,12 @@ record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<String> w
         if (survivor != null) {
             return new RecoverySource(task.setSurvivor(survivor.toString()).build(), survivor, warnings);
         }
+        if (Files.isDirectory(from) && BackupFolder.in(from).isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    from + " is neither a member's data directory nor a directory of backups",
+                    "Name one of them with --from, for example: " + layout.directory() + "/node-1/data");
+        }
         try (BackupFolder folder = BackupFolder.open(from, streams.in())) {
             RestorePoint point = new PointChoice(
                             folder, history, clusterId, note -> streams.err().println(Visible.line(note)))
@@ -63,6 +69,12 @@ record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<String> w
             long lost = RecoveryInput.write(point, accessFileHashes(layout), parts);
             if (lost > 0) {
                 warnings.add("The backup has no hash for " + lost + " of its tokens. They must be issued again.");
+            }
+            long auditAfter =
+                    point.history().auditFiles(point.file()).getFirst().header().getHistoryAfter();
+            if (auditAfter > 0) {
+                warnings.add("The backups hold no audit entries up to revision " + auditAfter
+                        + ", so the audit history starts after it.");
             }
             task.setBackupParts(parts.toString())
                     .getBeginBuilder()

@@ -128,7 +128,7 @@ final class RegionsUp {
     }
 
     private UpReport report(Layout layout) {
-        return new UpReport(layout, quorum.up(Layout.of(regions.directory())), format, streams);
+        return new UpReport(layout, quorum.up(Layout.of(regions.directory())), false, format, streams);
     }
 
     private void join() {

@@ -91,9 +91,10 @@ final class UpCommand implements Callable<Integer> {
             return new RegionsUp(this, several.get()).run();
         }
         Layout layout = layout(meant);
+        boolean isNew = !QuorumFiles.exist(layout);
         UpReport report =
-                new UpReport(layout, quorum.up(layout), quorum.global().format(), quorum.streams());
-        if (!QuorumFiles.exist(layout)) {
+                new UpReport(layout, quorum.up(layout), isNew, quorum.global().format(), quorum.streams());
+        if (isNew) {
             create(layout, report.text());
         } else if (chaos) {
             quorum.streams().err().println("note: --chaos changes no quorum that exists; see chaos.enabled");

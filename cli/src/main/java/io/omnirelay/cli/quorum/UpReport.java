@@ -17,9 +17,10 @@ import java.util.stream.Collectors;
 /**
  * Reports the result of {@code quorum up}: as text for people, or for programs in the format of {@code quorum status}.
  *
- * @param up the command that starts these nodes again
+ * @param up    the command that starts these nodes again
+ * @param isNew the quorum is made now; sample data are suggested for no other, because it may be in use
  */
-record UpReport(Layout layout, String up, Format format, Streams streams) {
+record UpReport(Layout layout, String up, boolean isNew, Format format, Streams streams) {
 
     /** The stream for people's text: separate from what programs read. */
     PrintStream text() {
@@ -82,7 +83,9 @@ record UpReport(Layout layout, String up, Format format, Streams streams) {
         text().println((started.equals(ready) ? "The quorum is ready" : String.join(", ", started) + " ready")
                 + " after " + result.took().toMillis() / 100 / 10.0 + " s. Next, for example:");
         text().println("  omnirelay quorum status");
-        text().println("  omnirelay mesh import samples/lakehouse-mesh.yaml");
+        if (isNew) {
+            text().println("  omnirelay mesh import samples/lakehouse-mesh.yaml");
+        }
         text().println("  omnirelay mesh peers list");
         text().println("  omnirelay quorum down");
     }

@@ -60,7 +60,7 @@ public final class BackupFolder implements AutoCloseable {
         if (Files.isDirectory(path)) {
             BackupFolder folder = in(path);
             if (folder.histories.isEmpty()) {
-                throw folder.unreadable.isEmpty()
+                throw folder.isEmpty()
                         ? RegistryException.of(
                                 ErrorCode.INVALID_REQUEST,
                                 "there are no backups in " + path,
@@ -142,6 +142,11 @@ public final class BackupFolder implements AutoCloseable {
                 return path;
             }
         }
+    }
+
+    /** Whether it has no backup, not even a damaged one. */
+    public boolean isEmpty() {
+        return histories.isEmpty() && unreadable.isEmpty();
     }
 
     public boolean isDirectory() {

@@ -32,7 +32,11 @@ public final class PointChoice {
                 .sorted(Comparator.comparing(history -> !history.clusterId().equals(clusterId)))
                 .toList();
         if (histories.isEmpty()) {
-            throw notHeld("the backups have no history " + historyId);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "the backups have no history " + historyId,
+                    "Choose one of: "
+                            + folder.histories().stream().map(SavedHistory::id).collect(Collectors.joining(", ")));
         }
         folder.unreadable()
                 .forEach(problem -> notes.accept("warning: " + problem.detail().getMessage()));
@@ -74,7 +78,10 @@ public final class PointChoice {
                 .flatMap(history -> history.point(revision).stream())
                 .toList();
         if (points.isEmpty()) {
-            throw notHeld("the backups do not hold revision " + revision);
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "the backups do not hold revision " + revision,
+                    "They hold " + folder.reach() + ".");
         }
         RestorePoint first = points.getFirst();
         if (points.stream().skip(1).anyMatch(other -> !other.digest().matches(first.digest()))) {
@@ -106,7 +113,10 @@ public final class PointChoice {
                 return point.get();
             }
         }
-        throw notHeld("the backups begin after " + Names.of(time) + ", or have a gap there");
+        throw RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "the backups begin after " + Names.of(time) + ", or have a gap there",
+                "omnirelay mesh snapshot list shows their times. They hold " + folder.reach() + ".");
     }
 
     private record Candidate(SavedHistory history, BackupFile file) {
@@ -123,9 +133,5 @@ public final class PointChoice {
             });
             return history.point(file, last[0]);
         }
-    }
-
-    private RegistryException notHeld(String message) {
-        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, "They hold " + folder.reach() + ".");
     }
 }

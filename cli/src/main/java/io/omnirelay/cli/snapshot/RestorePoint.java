@@ -42,7 +42,12 @@ public final class RestorePoint {
         this.file = file;
         this.full = full;
         this.revision = revision;
-        this.time = file.header().getTime();
+        this.time = chain.stream()
+                .filter(each -> each.revision() == revision)
+                .findFirst()
+                .orElse(file)
+                .header()
+                .getTime();
         long base = full.revision();
         for (BackupFile each : chain) {
             each.readEntries(entry -> {

@@ -209,7 +209,7 @@ public final class SavedHistory {
             while (!ranges.isEmpty() && ranges.firstKey() <= last + 1) {
                 last = Math.max(last, ranges.pollFirstEntry().getValue());
             }
-            texts.add(first.getKey() + " to " + last);
+            texts.add(first.getKey() == last ? String.valueOf(last) : first.getKey() + " to " + last);
         }
         return texts.isEmpty() ? "" : "the revisions " + String.join(" and ", texts);
     }

@@ -29,7 +29,7 @@ class UpReportTest {
     private int print(Format format, boolean serves, Fate... fates) {
         Streams streams =
                 new Streams(InputStream.nullInputStream(), stream(out), stream(err), false, false, false, Map.of());
-        UpReport report = new UpReport(Layout.of(directory), "omnirelay quorum up", format, streams);
+        UpReport report = new UpReport(Layout.of(directory), "omnirelay quorum up", true, format, streams);
         Outcome outcome = new Outcome(List.of(fates), 3, serves);
         int exitCode = report.print(
                 new Startup.Result(outcome, QuorumView.NOTHING, List.of("node-1"), Duration.ofMillis(2_345)),
