@@ -14,11 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The process smoke: a quorum of real processes whose leader is cut off, of which one is killed and one paused, under
- * load, judged. It needs namespaces and a packet filter, and says so where it is skipped.
- */
-@Tag("core")
+/** Runs a quorum of real processes under load and faults. It needs network namespaces and a packet filter. */
 class JepsenIT {
     private static final Omnirelay OMNIRELAY = Omnirelay.launcherIn(Path.of("target/dist"));
 
@@ -41,18 +37,31 @@ class JepsenIT {
     }
 
     @Test
+    @Tag("core")
+    @Timeout(600)
+    void smoke_leaderCutOff_isJudged() throws Exception {
+        assertJudged("partition:leader");
+    }
+
+    @Test
+    @Tag("nightly")
     @Timeout(600)
     void smoke_leaderCutOffKilledPaused_isJudged() throws Exception {
+        assertJudged("partition:leader", "kill", "pause");
+    }
+
+    private void assertJudged(String... faults) throws Exception {
         assumePossible();
         Path out = directory.resolve("run");
+        String nemesis = String.join(",", faults);
 
         Outcome run = OMNIRELAY.attempt(
                 "jepsen",
                 "run",
                 "--workload=register",
-                "--nemesis=partition:leader,kill,pause",
-                "--require=partition,kill,pause",
-                "--time-limit=24",
+                "--nemesis=" + nemesis,
+                "--require=" + nemesis.replace(":leader", ""),
+                "--time-limit=" + (3 + 7 * faults.length),
                 "--quiet=3000",
                 "--fault=2500",
                 "--rate=100",
@@ -70,7 +79,7 @@ class JepsenIT {
                 .contains("linearizable is VALID")
                 .contains("recovery is VALID")
                 .contains("processes is VALID")
-                .contains("3 of 3 faults shown");
+                .contains(faults.length + " of " + faults.length + " faults shown");
         assertThat(run.exitCode()).as(run.output()).isEqualTo(run.output().contains("rate is UNKNOWN") ? 2 : 0);
         assertThat(out.resolve("history.jsonl")).isNotEmptyFile();
         assertThat(out.resolve("junit.xml")).content().contains("failures=\"0\"");
@@ -84,6 +93,7 @@ class JepsenIT {
     }
 
     @Test
+    @Tag("core")
     @Timeout(60)
     void badInput_isRefusedBeforeAnythingStarts() throws Exception {
         Outcome refused =
