@@ -414,16 +414,18 @@ class SnapshotIT {
     }
 
     @Test
-    void missingDirectory_isNotTakenForAFile() {
+    void missingDirectory_isMade_onlyIfItsNameEndsWithASlash() throws Exception {
         Path missing = directory.resolve("missing");
 
-        Cli.Result slash = run(first, "mesh", "snapshot", "save", missing + "/");
-        Cli.Result keep = run(first, "mesh", "snapshot", "save", missing.toString(), "--keep", "30d");
-
-        assertThat(slash.exitCode()).isEqualTo(2);
-        assertThat(slash.err()).contains("there is no directory");
-        assertThat(keep.err()).contains("--keep needs a directory");
+        Cli.Result unclear = run(first, "mesh", "snapshot", "save", missing.toString(), "--keep", "30d");
+        assertThat(unclear.exitCode()).isEqualTo(2);
+        assertThat(unclear.err()).contains("--keep needs a directory");
+        assertThat(run(first, "mesh", "snapshot", "save", missing + "/deeper/").err())
+                .contains("cannot make");
         assertThat(missing).doesNotExist();
+
+        done(first, "mesh", "snapshot", "save", missing + "/", "--keep", "30d");
+        assertThat(files(missing)).singleElement().asString().endsWith("-full.backup");
     }
 
     @Test

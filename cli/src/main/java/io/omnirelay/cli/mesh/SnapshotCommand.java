@@ -26,11 +26,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
-import picocli.CommandLine.TypeConversionException;
 
 /** {@code omnirelay mesh snapshot}. */
 @Command(
@@ -59,9 +57,8 @@ final class SnapshotCommand {
     int save(
             @Parameters(
                             paramLabel = "FILE|DIR",
-                            converter = Target.class,
-                            description = "A directory must exist. - is standard output.")
-                    Path target,
+                            description = "A directory is made if its name ends with /. - is standard output.")
+                    String name,
             @Option(
                             names = "--full-every",
                             paramLabel = "DURATION",
@@ -88,13 +85,15 @@ final class SnapshotCommand {
                     long bytesPerSecond) {
         Duration age = fullEvery == null ? Duration.ofDays(7) : GlobalOptions.duration("--full-every", fullEvery);
         Duration kept = keep == null ? null : GlobalOptions.duration("--keep", keep);
+        Path target = Path.of(name);
+        boolean isNewDirectory = name.endsWith("/") && Files.notExists(target);
         boolean isStandardOutput = target.equals(BackupFolder.STANDARD_STREAM);
-        boolean isDirectory = !isStandardOutput && Files.isDirectory(target);
+        boolean isDirectory = !isStandardOutput && (isNewDirectory || Files.isDirectory(target));
         if (!isDirectory && (fullEvery != null || keep != null)) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     (fullEvery != null ? "--full-every" : "--keep") + " needs a directory, and " + target + " is none",
-                    "Make the directory first, or leave the option out to save one file.");
+                    "End its name with / to make it, or leave the option out to save one file.");
         }
         if (pruneOthers && kept == null) {
             throw GlobalOptions.invalid("--prune-other-histories", "true", "--keep with it");
@@ -113,6 +112,9 @@ final class SnapshotCommand {
             if (OutputFile.isStream(target)) {
                 OutputFile.write(target, saving::toStream);
                 return 0;
+            }
+            if (isNewDirectory) {
+                makeDirectory(target);
             }
             BackupFile saved = isDirectory ? saving.toDirectory(target, age) : saving.toFile(target);
             if (saved.isUnchanged()) {
@@ -146,15 +148,15 @@ final class SnapshotCommand {
         }
     }
 
-    /** A path drops its final slash, so a missing directory would be taken for the name of a file. */
-    static final class Target implements ITypeConverter<Path> {
-        @Override
-        public Path convert(String text) {
-            Path path = Path.of(text);
-            if (text.endsWith("/") && !Files.isDirectory(path)) {
-                throw new TypeConversionException("there is no directory " + text + "; make it first");
-            }
-            return path;
+    private static void makeDirectory(Path directory) {
+        try {
+            Files.createDirectory(directory);
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot make " + FileTrouble.of(e),
+                    "Name a directory that exists, or whose parent does.",
+                    e);
         }
     }
 
