@@ -18,7 +18,9 @@ import org.jspecify.annotations.Nullable;
  * return whose call is still in the list, undo the last choice. Never continue twice from the same set of removed
  * operations in the same state.
  *
- * <p>An operation of unknown outcome has no return: it may take effect at any time after its call, or never.
+ * <p>An operation of unknown outcome has no return: it may take effect at any time after its call, or never. The search
+ * skips orders in which such an operation makes no difference, because the same order without it is searched too.
+ * Otherwise, n of them would cost 2ⁿ steps.
  *
  * <p>Thread: one. Source: G. Lowe, Testing for linearizability, 2017.
  */
@@ -107,7 +109,7 @@ final class Wgl<S> {
     private @Nullable S tried(S state, Entry call) {
         steps++;
         S next = model.step(state, operations.get(call.id));
-        if (next == null) {
+        if (next == null || (!call.isRequired() && next.equals(state)) || hidesLastChoice(call, next)) {
             return null;
         }
         lifted.add(call.id);
@@ -116,6 +118,14 @@ final class Wgl<S> {
         }
         lifted.remove(call.id);
         return null;
+    }
+
+    /** Whether the last choice was optional, and the operation would have the same result without it. */
+    private boolean hidesLastChoice(Entry call, S next) {
+        Lifted<S> last = choices.peek();
+        return last != null
+                && !last.call.isRequired()
+                && next.equals(model.step(last.stateBefore, operations.get(call.id)));
     }
 
     private boolean isOverBudget() {

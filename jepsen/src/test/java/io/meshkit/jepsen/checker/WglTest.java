@@ -3,7 +3,10 @@ package io.meshkit.jepsen.checker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.gson.JsonPrimitive;
+import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.Operation;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -37,6 +40,23 @@ class WglTest {
 
             assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.VALID);
         }
+    }
+
+    /** Minimizing a counterexample makes such histories, because it drops the responses of most writes. */
+    @Test
+    void manyWritesOfUnknownOutcome_areDecidedWithinASmallBudget() {
+        int writes = 40;
+        List<Operation> operations = new ArrayList<>();
+        for (int i = 0; i < writes; i++) {
+            operations.add(new Operation(
+                    i, "p" + i, "write", "k", new JsonPrimitive(i % 4), EventType.INFO, i, Operation.NEVER));
+        }
+        operations.add(
+                new Operation(writes, "reader", "read", "k", new JsonPrimitive(9), EventType.OK, writes, writes + 1));
+
+        Linearization result = Wgl.check(new Register(), operations, new Budget(10_000, 1 << 20));
+
+        assertThat(result.verdict()).as(result.reason()).isEqualTo(Verdict.INVALID);
     }
 
     @Test
