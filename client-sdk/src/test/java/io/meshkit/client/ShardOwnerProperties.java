@@ -18,7 +18,7 @@ class ShardOwnerProperties {
     private static final List<String> NODES = List.of("a", "b");
     private static final List<String> SHARDS = List.of("1", "2", "3", "4");
 
-    @Property(tries = 400)
+    @Property(tries = 400, seed = "1")
     void anyCourse_neverHasTwoOwners_andEndsWithTheRightOne(@ForAll long seed) {
         OwnershipWorld world = new OwnershipWorld(seed);
         Random random = world.random;

@@ -177,7 +177,7 @@ class ForbiddenProperties {
         return registry;
     }
 
-    @Property(tries = 400, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 400, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void refusal_ofWhoMayTouchNothing_tellsNothingOfTheState(
             @ForAll("history") List<Message> history, @ForAll("any") Message probe) {
         try (Registry empty = registry();

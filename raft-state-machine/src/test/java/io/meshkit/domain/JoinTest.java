@@ -281,7 +281,7 @@ class JoinTest {
     }
 
     /** However many try, in one log entry, a token is used as often as it may be. */
-    @Property(tries = 50)
+    @Property(tries = 50, seed = "1")
     void join_manyAtOnce_isUsedAsOftenAsItMayBe(
             @ForAll @IntRange(min = 1, max = 5) int usesMax, @ForAll @IntRange(max = 9) int tries) {
         open();

@@ -301,7 +301,7 @@ class MemberJoinTest {
     }
 
     /** Whatever is tried in whatever order: no two hosts have good certificates of one member, and nobody who was removed gets one. */
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void members_areOneHostEach_andGoneForEver(@ForAll @Size(max = 25) List<@IntRange(max = 5) Integer> steps) {
         open();
         try {

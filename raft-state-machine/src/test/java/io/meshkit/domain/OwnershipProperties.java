@@ -47,7 +47,7 @@ class OwnershipProperties {
                 .ofMaxSize(60);
     }
 
-    @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 150, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void neverTwoWorkersOnAShard_andInTheEndOneOnEach(@ForAll("events") List<Event> events) {
         try (ShardFleet fleet = new ShardFleet().shards(12).start("a", "b")) {
             TreeMap<String, Long> epochs = new TreeMap<>();

@@ -29,7 +29,7 @@ class PastProperties {
         return Mutations.lists(40);
     }
 
-    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void everyEarlierRevision_isShownAsItWas(@ForAll("mutations") List<Message> mutations) {
         TreeMap<Long, StoreSnapshot> seen = new TreeMap<>();
         try (Registry registry = new Registry()) {

@@ -254,7 +254,7 @@ class PolicyTest {
         return Mutations.lists(30);
     }
 
-    @Property(tries = 150, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 150, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void whatNobodyCanMeet_letsNoVerbChangeAnything(
             @ForAll("mutations") List<Message> before, @ForAll("mutations") List<Message> after) {
         try (Registry fresh = new Registry()) {

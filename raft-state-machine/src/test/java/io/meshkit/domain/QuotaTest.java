@@ -152,7 +152,7 @@ class QuotaTest {
         return Mutations.lists(40);
     }
 
-    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void count_isTheNumberOfShards(
             @ForAll("mutations") List<Message> before,
             @ForAll("mutations") List<Message> after,

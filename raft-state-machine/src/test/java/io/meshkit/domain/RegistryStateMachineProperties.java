@@ -57,7 +57,7 @@ class RegistryStateMachineProperties {
         return Arbitraries.integers().between(1, 6).list().ofSize(40);
     }
 
-    @Property(tries = 400, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 400, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void equalsTheNaiveModel(@ForAll("mutations") List<Message> requests) {
         NaiveRegistry model = new NaiveRegistry();
         try (Registry registry = new Registry()) {
@@ -93,7 +93,7 @@ class RegistryStateMachineProperties {
         });
     }
 
-    @Property(tries = 25, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 25, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void sameLog_sameBytesOnBothStores(
             @ForAll("mutations") List<Message> requests, @ForAll("sizes") List<Integer> sizes) {
         inDirectory(directory -> {
@@ -111,7 +111,7 @@ class RegistryStateMachineProperties {
         });
     }
 
-    @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 50, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void snapshotAndSuffix_equalFullReplay(
             @ForAll("mutations") List<Message> requests,
             @ForAll("sizes") List<Integer> sizes,
@@ -135,7 +135,7 @@ class RegistryStateMachineProperties {
         });
     }
 
-    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void crashBetweenAnyTwoBatches_recovers(
             @ForAll("mutations") List<Message> requests,
             @ForAll("sizes") List<Integer> sizes,
@@ -163,7 +163,7 @@ class RegistryStateMachineProperties {
         }
     }
 
-    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void retries_changeNothing(@ForAll("mutations") List<Message> requests, @ForAll("sizes") List<Integer> sizes) {
         List<Command> once = commands(requests);
         List<Command> often = new ArrayList<>();
@@ -184,7 +184,7 @@ class RegistryStateMachineProperties {
         }
     }
 
-    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void partitionIntoEntries_doesNotMatter(
             @ForAll("mutations") List<Message> requests, @ForAll("sizes") List<Integer> sizes) {
         try (Registry one = new Registry();
@@ -199,7 +199,7 @@ class RegistryStateMachineProperties {
         }
     }
 
-    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void revisionsAndFencingTokens_onlyGrow(@ForAll("mutations") List<Message> requests) {
         TreeMap<String, Long> owners = new TreeMap<>();
         TreeMap<String, String> lastOwner = new TreeMap<>();

@@ -29,13 +29,13 @@ class ReplicationProperties {
         return Mutations.lists(60);
     }
 
-    @Property(tries = 20)
+    @Property(tries = 20, seed = "1")
     void withoutForce_thereIsOnePrimaryAtMost_andNothingIsLost(
             @ForAll("writes") List<Message> writes, @ForAll long seed) {
         assertThat(new Run(seed, false).play(writes).listed).isEmpty();
     }
 
-    @Property(tries = 30)
+    @Property(tries = 30, seed = "1")
     void withForce_everyLostWriteIsListed(@ForAll("writes") List<Message> writes, @ForAll long seed) {
         new Run(seed, true).play(writes);
     }

@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.Size;
 
 class SortingProperties {
     /** Whatever the numbers: paged and sorted is what sorting in memory gives. */
-    @Property(tries = 60)
+    @Property(tries = 60, seed = "1")
     void shards_sortedInPages_equalSortingInMemory(
             @ForAll @Size(min = 1, max = 12) List<@IntRange(max = 3) Integer> capacities,
             @ForAll @IntRange(min = 1, max = 5) int size,

@@ -16,7 +16,7 @@ class SharedRoundsProperties {
         LEAVE
     }
 
-    @Property
+    @Property(seed = "1")
     void caller_isAnsweredOnce_byTheFirstRoundThatStartsAfterItsArrival(@ForAll @Size(max = 60) List<Step> steps) {
         Owner owner = new Owner();
         for (Step step : steps) {

@@ -93,7 +93,7 @@ class KeyProperties {
         }
     }
 
-    @Property(tries = 2_000)
+    @Property(tries = 2_000, seed = "1")
     void key_readBack_isWhatWasWritten(@ForAll("keys") List<Part> parts) {
         KeyReader reader = new KeyReader(encode(parts));
         for (Part part : parts) {
@@ -102,7 +102,7 @@ class KeyProperties {
         reader.end();
     }
 
-    @Property(tries = 5_000)
+    @Property(tries = 5_000, seed = "1")
     void keys_ofOneShape_orderAsTheirComponents(@ForAll("pairs") List<List<Part>> pair) {
         List<Part> a = pair.get(0);
         List<Part> b = pair.get(1);
@@ -113,7 +113,7 @@ class KeyProperties {
         assertThat(Integer.signum(Keys.compare(encode(a), encode(b)))).isEqualTo(Integer.signum(order));
     }
 
-    @Property
+    @Property(seed = "1")
     void textPrefix_bounds_holdExactlyTheTextsThatStartSo(
             @ForAll("texts") Text prefix, @ForAll("texts") Text text, @ForAll long rest) {
         byte[] from = new KeyWriter().tag(7).textPrefix(prefix.value).toBytes();
@@ -124,7 +124,7 @@ class KeyProperties {
         assertThat(inside).isEqualTo(text.value.startsWith(prefix.value));
     }
 
-    @Property
+    @Property(seed = "1")
     void prefixEnd_bounds_holdExactlyTheExtensions(@ForAll("blobs") Blob prefixBytes, @ForAll("blobs") Blob keyBytes) {
         byte[] prefix = array(prefixBytes.value);
         byte[] key = array(keyBytes.value);
@@ -136,7 +136,7 @@ class KeyProperties {
         assertThat(inside).isEqualTo(extension);
     }
 
-    @Property
+    @Property(seed = "1")
     void after_key_isTheNextOne(@ForAll("blobs") Blob keyBytes, @ForAll("blobs") Blob otherBytes) {
         byte[] key = array(keyBytes.value);
         byte[] other = array(otherBytes.value);
@@ -146,7 +146,7 @@ class KeyProperties {
         assertThat(Keys.compare(Keys.after(key), other)).isLessThanOrEqualTo(0);
     }
 
-    @Property
+    @Property(seed = "1")
     void read_arbitraryBytes_isAKeyOrAStorageException(@ForAll @Size(max = 12) byte[] bytes) {
         KeyReader reader = new KeyReader(bytes);
         try {

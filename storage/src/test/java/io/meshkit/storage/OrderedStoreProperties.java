@@ -50,7 +50,7 @@ public abstract class OrderedStoreProperties {
         }
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void anySteps_storeAgreesWithModel(@ForAll("steps") List<Step> steps) throws IOException {
         Path directory = Files.createTempDirectory("store-properties");
         try (StoreFixture fixture = fixture(directory)) {

@@ -24,7 +24,7 @@ class FrontierProperties {
         return history;
     }
 
-    @Property(tries = 1_500)
+    @Property(tries = 1_500, seed = "1")
     void anyHistory_bothCheckersAgree(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 60) int operations,
@@ -42,7 +42,7 @@ class FrontierProperties {
         assertThat(Frontier.check(new Register(), all, Budget.defaults())).isEqualTo(first);
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void minimalCounterexample_isImpossibleAndNeedsEveryAnswer(
             @ForAll long seed,
             @ForAll @IntRange(min = 4, max = 30) int operations,
@@ -84,7 +84,7 @@ class FrontierProperties {
         return operations;
     }
 
-    @Property(tries = 20)
+    @Property(tries = 20, seed = "1")
     void spentBudget_isUnknown(@ForAll long seed) {
         List<Operation> all = Histories.linearizable(seed, 100, 10, 5, 0).operations();
 

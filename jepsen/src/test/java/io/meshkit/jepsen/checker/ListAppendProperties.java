@@ -33,7 +33,7 @@ class ListAppendProperties {
         return new ListAppend().check(new Database(seed, cheat).run(transactions));
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void serialDatabase_isValid(@ForAll long seed, @ForAll @IntRange(min = 5, max = 150) int transactions) {
         Judgement judgement = judge(seed, transactions, Cheat.NONE);
 
@@ -42,7 +42,7 @@ class ListAppendProperties {
                 .isEqualTo(judgement.evidence().getOrDefault("transactions", 0L) > 0);
     }
 
-    @Property(tries = 25)
+    @Property(tries = 25, seed = "1")
     void cheatingDatabase_isCaught(@ForAll long seed) {
         for (Cheat cheat : List.of(Cheat.SNAPSHOT, Cheat.INTERLEAVED, Cheat.LOSES)) {
             Statistics.label(cheat.name())

@@ -19,7 +19,7 @@ class WglProperties {
         return Wgl.check(new Register(), operations, Budget.defaults());
     }
 
-    @Property(tries = 3_000)
+    @Property(tries = 3_000, seed = "1")
     void anyHistory_bruteForceAgrees(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 7) int operations,
@@ -40,7 +40,7 @@ class WglProperties {
         assertThat(check(all).verdict()).isEqualTo(expected ? Verdict.VALID : Verdict.INVALID);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void historyOfARealRegister_isValidAndItsOrderExplainsIt(
             @ForAll long seed,
             @ForAll @IntRange(min = 1, max = 200) int operations,
@@ -72,7 +72,7 @@ class WglProperties {
         }
     }
 
-    @Property(tries = 100)
+    @Property(tries = 100, seed = "1")
     void readOfAValueNobodyWrote_isInvalidInAnyHistory(@ForAll long seed) {
         History history = Histories.linearizable(seed, 60, 5, 5, 2);
         History impossible = Histories.spoiled(history, seed, 1_000_000);

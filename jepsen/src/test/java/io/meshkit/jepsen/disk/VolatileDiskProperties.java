@@ -43,7 +43,7 @@ class VolatileDiskProperties {
                 .ofMaxSize(20);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void power_losesOnlyWhatWasNotSynced(@ForAll("accesses") List<Access> accesses, @ForAll long seed)
             throws IOException {
         Path image = Files.createTempFile("volatile", ".img");

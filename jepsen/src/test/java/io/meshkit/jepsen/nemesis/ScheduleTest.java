@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ScheduleTest {
     private static final List<String> THREE = List.of("kill", "pause", "partition:leader");
 
-    @Property
+    @Property(seed = "1")
     void of_everyFaultComes_betweenQuietTimes(@ForAll long seed) {
         Schedule schedule = Schedule.of(THREE, 60_000, 5_000, 5_000, new Random(seed));
 

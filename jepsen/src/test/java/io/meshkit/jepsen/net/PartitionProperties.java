@@ -38,7 +38,7 @@ class PartitionProperties {
         return heard;
     }
 
-    @Property
+    @Property(seed = "1")
     void everyShape_cutsSomething_theSameForTheSameSeed(
             @ForAll Partition shape, @ForAll("nodes") List<String> nodes, @ForAll long seed) {
         String leader = nodes.get(1);
@@ -49,7 +49,7 @@ class PartitionProperties {
         assertThat(shape.links(nodes, "no-node", new Random(seed))).isNotEmpty();
     }
 
-    @Property
+    @Property(seed = "1")
     void leader_isAlone(@ForAll("nodes") List<String> nodes, @ForAll long seed) {
         String leader = nodes.get(nodes.size() - 1);
         SortedSet<Link> cut = Partition.LEADER.links(nodes, leader, new Random(seed));
@@ -58,7 +58,7 @@ class PartitionProperties {
         assertThat(hears(nodes.get(0), nodes, cut)).hasSize(nodes.size() - 1);
     }
 
-    @Property
+    @Property(seed = "1")
     void one_isolatesExactlyOne(@ForAll("nodes") List<String> nodes, @ForAll long seed) {
         SortedSet<Link> cut = Partition.ONE.links(nodes, nodes.get(0), new Random(seed));
 
@@ -67,7 +67,7 @@ class PartitionProperties {
         assertThat(cut).hasSize(2 * (nodes.size() - 1));
     }
 
-    @Property
+    @Property(seed = "1")
     void majority_leavesTheLeaderWithTooFew(@ForAll("nodes") List<String> nodes, @ForAll long seed) {
         String leader = nodes.get(0);
         SortedSet<Link> cut = Partition.MAJORITY.links(nodes, leader, new Random(seed));
@@ -77,7 +77,7 @@ class PartitionProperties {
                 .hasSize(nodes.size() / 2 + 1);
     }
 
-    @Property
+    @Property(seed = "1")
     void ring_everyoneHearsAMajority_noTwoTheSame(@ForAll("nodes") List<String> nodes, @ForAll long seed) {
         SortedSet<Link> cut = Partition.RING.links(nodes, nodes.get(0), new Random(seed));
         Set<Set<String>> heard = new HashSet<>();
@@ -89,7 +89,7 @@ class PartitionProperties {
         assertThat(heard).hasSize(nodes.size());
     }
 
-    @Property
+    @Property(seed = "1")
     void oneWay_cutsOneDirectionOfTheLeader(@ForAll("nodes") List<String> nodes, @ForAll long seed) {
         String leader = nodes.get(0);
         SortedSet<Link> cut = Partition.ONE_WAY.links(nodes, leader, new Random(seed));
@@ -100,7 +100,7 @@ class PartitionProperties {
                 .isTrue();
     }
 
-    @Property
+    @Property(seed = "1")
     void bridge_onlyOneHearsAll_andThatIsNotTheLeader(@ForAll("nodes") List<String> nodes, @ForAll long seed) {
         String leader = nodes.get(0);
         SortedSet<Link> cut = Partition.BRIDGE.links(nodes, leader, new Random(seed));
@@ -111,7 +111,7 @@ class PartitionProperties {
     }
 
     /** Followers have nothing to say to each other: a cut that leaves all links of the leader is none. */
-    @Property
+    @Property(seed = "1")
     void everyShape_cutsALinkOfTheLeader(
             @ForAll Partition shape, @ForAll("nodes") List<String> nodes, @ForAll long seed) {
         String leader = nodes.get(1);

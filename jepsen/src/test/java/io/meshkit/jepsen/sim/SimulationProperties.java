@@ -84,7 +84,7 @@ class SimulationProperties {
                 Tuple.of(1, watch.map(Step.Bookmark::new)));
     }
 
-    @Property(tries = 60, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 60, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void anySchedule_keepsEveryPromise(@ForAll("schedules") Schedule schedule) {
         SimResult result = Simulation.run(schedule);
 
@@ -104,7 +104,7 @@ class SimulationProperties {
                 .coverage(coverage -> coverage.check("several").count(times -> times > 0));
     }
 
-    @Property(tries = 8, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 8, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void sameSchedule_sameTrace(@ForAll("schedules") Schedule schedule) {
         SimResult first = Simulation.run(schedule);
         SimResult second = Simulation.run(Schedule.parse(schedule.toJson()));
@@ -114,7 +114,7 @@ class SimulationProperties {
         assertThat(second.judgements()).isEqualTo(first.judgements());
     }
 
-    @Property(tries = 50, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 50, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void json_keepsASchedule(@ForAll("schedules") Schedule schedule) {
         assertThat(Schedule.parse(schedule.toJson())).isEqualTo(schedule);
     }

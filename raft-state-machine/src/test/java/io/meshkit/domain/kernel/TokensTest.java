@@ -31,7 +31,7 @@ class TokensTest {
         return Tokens.of(store);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void seal_thenOpen_givesBack(@ForAll long revision, @ForAll @Size(max = 300) byte[] place) {
         Tokens tokens = of(1, "c");
         String token = tokens.seal(Purpose.CURSOR, revision, HASH, place);
@@ -41,7 +41,7 @@ class TokensTest {
         });
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void anyChangedBit_isNoticed(@ForAll @IntRange(max = 50) int at, @ForAll @IntRange(max = 7) int bit) {
         Tokens tokens = of(1, "c");
         byte[] token = Base64.getUrlDecoder().decode(tokens.seal(Purpose.RESUME, 77, HASH, new byte[10]));

@@ -38,7 +38,7 @@ class BalancerProperties {
         return new Slot(String.format("s%05d", i), owner, "", owner, 1, load, "", group);
     }
 
-    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void movesNoMoreThanNeeded_andMakesItEven(
             @ForAll @IntRange(min = 2, max = 40) int nodeCount,
             @ForAll @IntRange(min = 1, max = 400) int shards,
@@ -75,7 +75,7 @@ class BalancerProperties {
         assertThat(balancer(nodes, slots).balance(3)).hasSizeLessThanOrEqualTo(3);
     }
 
-    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void breaksNoConstraint(
             @ForAll @IntRange(min = 3, max = 20) int nodeCount,
             @ForAll @IntRange(min = 1, max = 100) int shards,

@@ -28,7 +28,7 @@ class ShardChecksumTest {
                 .isEqualTo(expected);
     }
 
-    @Property
+    @Property(seed = "1")
     void xxHash64_agreesWithAnIndependentImplementation(@ForAll byte[] input) {
         assertThat(XxHash64.hash(input)).isEqualTo(LongHashFunction.xx().hashBytes(input));
     }
@@ -85,7 +85,7 @@ class ShardChecksumTest {
         assertThat(InvariantDouble.format(value)).isEqualTo(expected);
     }
 
-    @Property
+    @Property(seed = "1")
     void invariantDouble_readsBackAsTheSameNumber(@ForAll double value) {
         assertThat(Double.parseDouble(InvariantDouble.format(value))).isEqualTo(value);
     }

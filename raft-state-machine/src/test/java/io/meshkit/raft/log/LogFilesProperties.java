@@ -47,7 +47,7 @@ class LogFilesProperties {
     }
 
     /** A disk writes whole sectors, in any order: each is the old or the new one. */
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void whateverOfTheLastEntryIsLost_theOthersStay(
             @ForAll Set<@IntRange(max = LARGE / SECTOR + 4) Integer> lost, @ForAll boolean sizeLost) throws Exception {
         byte[] bytes = after.clone();

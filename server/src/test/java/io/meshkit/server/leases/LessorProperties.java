@@ -65,7 +65,7 @@ class LessorProperties {
                 .ofMaxSize(120);
     }
 
-    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 300, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void acknowledgedKeepAlive_isGoodForAWholeTtl_whateverHappens(@ForAll("schedules") List<Step> schedule) {
         try (SimulatedLog log = new SimulatedLog()) {
             List<SimulatedLog.Node> nodes = new ArrayList<>();

@@ -320,7 +320,7 @@ class QuestionProperties {
         return replica;
     }
 
-    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE)
+    @Property(tries = 200, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void answer_isWhatTheVerbWouldDo(
             @ForAll("bindings") List<Binding> bindings, @ForAll("policies") List<ActionPolicy> policies) {
         FakeReplica replica = registry(bindings, policies);

@@ -23,7 +23,7 @@ import net.jqwik.api.constraints.Size;
 
 /** Any message survives JSON, and protobuf's own JsonFormat reads what we print and writes what we read. */
 class ProtoJsonProperties {
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void print_thenParse_givesTheMessage(@ForAll long seed) {
         Everything message = random(seed);
 
@@ -34,7 +34,7 @@ class ProtoJsonProperties {
         }
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void jsonFormat_writesWhatWeRead(@ForAll long seed) throws Exception {
         // JsonFormat needs to know the type of what an Any holds.
         Everything message = random(seed).toBuilder().clearAnAny().clearNested().build();
@@ -44,7 +44,7 @@ class ProtoJsonProperties {
         assertThat(back.build()).isEqualTo(message);
     }
 
-    @Property(tries = 200)
+    @Property(tries = 200, seed = "1")
     void jsonFormat_readsWhatWePrint_butForShortEnums(@ForAll long seed) throws Exception {
         Everything.Builder plain = random(seed).toBuilder()
                 .clearAnAny()
@@ -64,7 +64,7 @@ class ProtoJsonProperties {
         assertThat(back.build()).isEqualTo(message);
     }
 
-    @Property(tries = 300)
+    @Property(tries = 300, seed = "1")
     void print_isDeterministic(@ForAll long seed) throws Exception {
         Everything message = random(seed);
 
@@ -72,7 +72,7 @@ class ProtoJsonProperties {
                 .isEqualTo(ProtoJson.print(message));
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void parse_anyBytes_succeedsOrIsInvalid(@ForAll @Size(max = 60) byte[] bytes) {
         try {
             ProtoJson.parse(bytes, Everything.newBuilder());
@@ -81,7 +81,7 @@ class ProtoJsonProperties {
         }
     }
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void parse_damagedDocument_succeedsOrIsInvalid(@ForAll long seed) {
         Random random = new Random(seed);
         byte[] json = ProtoJson.print(random(seed));

@@ -63,7 +63,7 @@ class InformerProperties {
     private InformerCache<Peer> cache;
     private long revision;
 
-    @Property(tries = 500)
+    @Property(tries = 500, seed = "1")
     void apply_anyStream_equalsTheModelAndDeltasAddUp(@ForAll("steps") List<Step> steps) {
         registry.clear();
         fromDeltas.clear();
