@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.meshkit.server.access.AccessInterceptor;
 import io.meshkit.server.admission.AdmissionInterceptor;
+import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.experiments.Disturbance;
 import io.meshkit.server.observe.RequestObserver;
@@ -99,6 +100,11 @@ final class ClientEndpoints implements AutoCloseable {
     /** @throws IllegalArgumentException if the certificates are not valid; then nothing has changed */
     void use(ServerTls tls) {
         server.reload(tls);
+    }
+
+    ServingWatch watchServing(NodeAnswers answers, NodeClock clock, ServerConfig config) {
+        long electionMs = config.raft().timeouts().electionMax().toMillis();
+        return new ServingWatch(server, answers.replica(), answers.readiness(), clock, electionMs).start();
     }
 
     private static TransportLimits limits(ServerConfig.Limits limits) {

@@ -180,7 +180,10 @@ final class ClientService {
         Authenticator authenticator = new Authenticator(
                 credentials.providers(),
                 clients.access(),
-                new SecondLook(ms -> credentials.awaitKeys(ms) | caughtUp(answers.barrier(), ms), System::nanoTime),
+                new SecondLook(
+                        answers.readiness()::requireAccepting,
+                        ms -> credentials.awaitKeys(ms) | caughtUp(answers.barrier(), ms),
+                        System::nanoTime),
                 clients.denials());
         ClientEndpoints endpoints = node.closing()
                 .add(
@@ -206,6 +209,7 @@ final class ClientService {
                                 routes(authenticator),
                                 new TransportMetrics(node.metrics()),
                                 node.executor()));
+        node.closing().add("serving status", endpoints.watchServing(answers, clock, config));
         node.closing().add("watches", clients.hub());
         node.closing().add("xDS streams", discovery.xds());
         node.closing().add("streams of probes", probeStreams);

@@ -4,6 +4,7 @@ import io.meshkit.raft.Member;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.AccessEnds;
 import io.meshkit.server.access.AdminHorizon;
+import io.meshkit.server.access.Principal;
 import io.meshkit.server.bootstrap.Bootstrapping;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.leases.LeaseAnswers;
@@ -59,6 +60,12 @@ record NodeAnswers(
         Readiness readiness = new Readiness(
                 barrier,
                 () -> clients.access().revision() > 0 || !node.principals().hasAdmin());
+        // The node's own work, and calls that need no leader, continue while it starts or stops.
+        retry.admitBy(() -> {
+            if (Principal.KEY.get() != null) {
+                readiness.requireAccepting();
+            }
+        });
         AdminHorizon administrators = new AdminHorizon(node.clock()::millis);
         node.metrics().gauge("meshkit_access_admin_seconds", () -> () -> {
             try (StoreSnapshot view = replica.snapshot()) {

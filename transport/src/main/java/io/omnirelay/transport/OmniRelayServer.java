@@ -24,6 +24,8 @@ import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -106,6 +108,23 @@ public final class OmniRelayServer implements AutoCloseable {
      */
     public void reload(ServerTls certificates) {
         tls.replace(certificates);
+    }
+
+    /**
+     * Asks the clients of the matching connections to connect again (GOAWAY). Calls in flight may finish.
+     *
+     * @param which is called on I/O threads, and must not block
+     */
+    public void drainConnections(Predicate<SSLSession> which) {
+        https.drain(which);
+        if (http3 != null) {
+            http3.drain(which);
+        }
+        grpc.drain(which);
+    }
+
+    private int openConnections() {
+        return https.openConnections() + grpc.openConnections() + (http3 == null ? 0 : http3.openConnections());
     }
 
     /** Drops each packet of HTTP/3 for which this says so, as a firewall would. It must not block. */
@@ -318,7 +337,9 @@ public final class OmniRelayServer implements AutoCloseable {
                 grpcServices.add(ServerInterceptors.intercept(sessionService.bind(), sessionGuard));
             }
             List<ServerServiceDefinition> bridged = new ArrayList<>(grpcServices);
-            bridged.add(health.getHealthService().bindService());
+            ProbeInterval probes = new ProbeInterval();
+            ServerServiceDefinition healthChecks = ServerInterceptors.intercept(health.getHealthService(), probes);
+            bridged.add(healthChecks);
             InFlight inFlight = new InFlight(limits.requestsInFlightMax());
             BodyBudget budget = new BodyBudget(limits.requestBodyBytesInFlightMax());
             RestDispatcher rest = new RestDispatcher(services, routes, limits, inFlight, cors, events, runner);
@@ -343,11 +364,14 @@ public final class OmniRelayServer implements AutoCloseable {
                         limits,
                         events,
                         grpcServices,
-                        health,
+                        healthChecks,
                         reflectionGuard,
                         runner);
                 started = true;
-                return new OmniRelayServer(loops, https, quic, grpc, health, contexts, sessionService, rest);
+                OmniRelayServer server =
+                        new OmniRelayServer(loops, https, quic, grpc, health, contexts, sessionService, rest);
+                probes.count(server::openConnections);
+                return server;
             } finally {
                 if (!started) {
                     if (https != null) {

@@ -73,7 +73,7 @@ public final class AccessInterceptor implements ServerInterceptor {
     /** A method without a rule demands a scope that nobody holds. */
     private VerbRule ruleOf(String method) {
         if (method.startsWith(REFLECTION) || method.startsWith(SESSION)) {
-            return new VerbRule(method, Scope.SCOPE_OBSERVE, VerbKind.VERB_KIND_NODE, false);
+            return new VerbRule(method, Scope.SCOPE_OBSERVE, VerbKind.VERB_KIND_NODE, method.startsWith(SESSION));
         }
         VerbRule rule = rules.get(method);
         return rule != null ? rule : new VerbRule(method, Scope.SCOPE_UNSPECIFIED, VerbKind.VERB_KIND_NODE, false);

@@ -23,6 +23,7 @@ public final class SecondLook {
     /** Catch-ups that were not used during the last second may be made at once. */
     private static final long BURST_NANOS = 1_000_000_000L;
 
+    private final Runnable requireAccepting;
     private final CatchUp catchUp;
     private final LongSupplier nanos;
     private final AtomicLong nextFree;
@@ -35,6 +36,15 @@ public final class SecondLook {
     }
 
     public SecondLook(CatchUp catchUp, LongSupplier nanos) {
+        this(() -> {}, catchUp, nanos);
+    }
+
+    /**
+     * @param requireAccepting throws a retryable error while the node starts or stops. It may then lack the records of a
+     *     valid credential, and a client would take a refusal as final.
+     */
+    public SecondLook(Runnable requireAccepting, CatchUp catchUp, LongSupplier nanos) {
+        this.requireAccepting = requireAccepting;
         this.catchUp = catchUp;
         this.nanos = nanos;
         this.nextFree = new AtomicLong(nanos.getAsLong() - BURST_NANOS);
@@ -42,6 +52,7 @@ public final class SecondLook {
 
     /** @return whether the node has caught up, so that it is worth checking again */
     boolean look() {
+        requireAccepting.run();
         long now = nanos.getAsLong();
         long free = nextFree.get();
         long earliest = Math.max(free, now - BURST_NANOS);

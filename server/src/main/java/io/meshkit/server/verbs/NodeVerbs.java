@@ -2,6 +2,7 @@ package io.meshkit.server.verbs;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.Times;
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.status.QuorumStatus;
@@ -110,6 +111,7 @@ public final class NodeVerbs {
                 .addAllBindings(principal.grants().bindings(null, nowMs))
                 .addAllRights(principal.grants().held(nowMs))
                 .setNode(replica.self().value())
+                .setLeader(replica.leader().map(NodeId::value).orElse(""))
                 .setTime(Times.timestamp(nowMs));
         if (credential.getExpiresAtMs() > 0) {
             me.setExpiresAt(Times.timestamp(credential.getExpiresAtMs()));

@@ -5,14 +5,18 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
-import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslContext;
 import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.ConnectionLimit;
+import io.omnirelay.transport.http.Established;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.Http2Floods;
 import java.io.IOException;
@@ -21,18 +25,23 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import javax.net.ssl.SSLSession;
 
 /** gRPC over HTTP/2 on a port of its own, with {@code grpc.health.v1} and reflection. */
 public final class GrpcListener {
     private static final int KEEP_ALIVE_TIMEOUT_S = 20;
 
     private final Server server;
+    private final Set<Channel> connections;
 
-    private GrpcListener(Server server) {
+    private GrpcListener(Server server, Set<Channel> connections) {
         this.server = server;
+        this.connections = connections;
     }
 
     /**
@@ -50,7 +59,7 @@ public final class GrpcListener {
             TransportLimits limits,
             TransportEvents events,
             Collection<ServerServiceDefinition> services,
-            HealthStatusManager health,
+            ServerServiceDefinition health,
             List<ServerInterceptor> reflectionGuard,
             Executor executor)
             throws BindFailedException {
@@ -61,6 +70,7 @@ public final class GrpcListener {
         TransportMarks marks = new TransportMarks(events);
         ConnectionLimit connections = new ConnectionLimit(limits.connectionsMax(), events);
         HandshakeWatch handshakes = new HandshakeWatch(events);
+        Set<Channel> open = ConcurrentHashMap.newKeySet();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
                 .sslContext(tls)
                 .executor(executor)
@@ -68,7 +78,7 @@ public final class GrpcListener {
                 .workerEventLoopGroup(loops.workers())
                 .channelFactory(() -> {
                     ServerChannel channel = loops.newChannel();
-                    channel.pipeline().addLast(connections, handshakes);
+                    channel.pipeline().addLast(connections, handshakes, new Accepted(open));
                     return channel;
                 })
                 // A fixed window: to tune it, gRPC sends a ping after nearly every message of a quiet connection.
@@ -87,10 +97,10 @@ public final class GrpcListener {
                 .addStreamTracerFactory(new CallCounter(methods, events))
                 .intercept(marks)
                 .addServices(services.stream().toList())
-                .addService(health.getHealthService())
+                .addService(health)
                 .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), reflectionGuard));
         try {
-            return new GrpcListener(builder.build().start());
+            return new GrpcListener(builder.build().start(), open);
         } catch (IOException e) {
             throw new BindFailedException("grpc", host, port, e);
         }
@@ -106,6 +116,17 @@ public final class GrpcListener {
         server.shutdown();
     }
 
+    /** Sends GOAWAY on the established connections whose TLS session matches. Their calls in flight continue. */
+    public void drain(Predicate<SSLSession> which) {
+        // gRPC's handler turns a request to close into a graceful shutdown.
+        Established.forEach(connections, which, Channel::close);
+    }
+
+    /** Connections that are open, including those in their handshake. */
+    public int openConnections() {
+        return connections.size();
+    }
+
     /**
      * Waits until the calls have ended, then cuts what is left.
      *
@@ -118,5 +139,28 @@ public final class GrpcListener {
             server.awaitTermination(2, TimeUnit.SECONDS);
         }
         return clean;
+    }
+
+    /** Keeps track of the connections that the listening channel accepts. */
+    private static final class Accepted extends ChannelInboundHandlerAdapter {
+        private final Set<Channel> open;
+
+        Accepted(Set<Channel> open) {
+            this.open = open;
+        }
+
+        @Override
+        public void channelRead(ChannelHandlerContext ctx, Object msg) {
+            Channel connection = (Channel) msg;
+            // Only a registered channel has an event loop.
+            connection.pipeline().addLast(new ChannelInitializer<Channel>() {
+                @Override
+                protected void initChannel(Channel registered) {
+                    open.add(registered);
+                    registered.closeFuture().addListener(closed -> open.remove(registered));
+                }
+            });
+            ctx.fireChannelRead(msg);
+        }
     }
 }

@@ -15,6 +15,8 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 
 /** The TCP side of HTTPS: HTTP/2 and HTTP/1.1 on one port, chosen by ALPN. */
 public final class HttpsListener {
@@ -92,14 +94,21 @@ public final class HttpsListener {
     public void drain() {
         server.close().awaitUninterruptibly();
         for (Channel connection : connections) {
-            connection.eventLoop().execute(() -> {
-                Runnable drain = connection.attr(ProtocolSelector.DRAIN).get();
-                if (drain == null) {
-                    connection.close();
-                } else {
-                    drain.run();
-                }
-            });
+            connection.eventLoop().execute(() -> drain(connection));
+        }
+    }
+
+    /** Tells the established connections whose TLS session matches to end. */
+    public void drain(Predicate<SSLSession> which) {
+        Established.forEach(connections, which, HttpsListener::drain);
+    }
+
+    private static void drain(Channel connection) {
+        Runnable drain = connection.attr(ProtocolSelector.DRAIN).get();
+        if (drain == null) {
+            connection.close();
+        } else {
+            drain.run();
         }
     }
 

@@ -36,7 +36,9 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -235,6 +237,11 @@ public final class Http3Listener {
     public void drain() {
         draining = true;
         connections.forEach((channel, connection) -> channel.eventLoop().execute(connection::drain));
+    }
+
+    /** Tells the established connections whose TLS session matches to end. */
+    public void drain(Predicate<SSLSession> which) {
+        connections.forEach((channel, connection) -> channel.eventLoop().execute(() -> connection.drainIf(which)));
     }
 
     /**

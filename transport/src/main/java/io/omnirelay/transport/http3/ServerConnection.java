@@ -26,7 +26,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -165,6 +167,13 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
         if (++checks % keepAliveChecks == 0) {
             ReservedFrames.ping(channel);
+        }
+    }
+
+    void drainIf(Predicate<SSLSession> which) {
+        SSLSession session = info == null ? null : info.session();
+        if (session != null && channel.isActive() && which.test(session)) {
+            drain();
         }
     }
 

@@ -61,6 +61,10 @@ public final class Barrier {
         });
     }
 
+    public boolean knowsLeader() {
+        return replica.leader().isPresent();
+    }
+
     /** Of the barriers passed so far, the one that began last. */
     public Optional<Confirmed> newest() {
         return Optional.ofNullable(newest.get());

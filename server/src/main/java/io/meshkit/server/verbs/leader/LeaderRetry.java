@@ -31,12 +31,18 @@ public final class LeaderRetry {
     private final Replica replica;
     private final LeaderEvents events;
     private final LongSupplier leaderWaitMs;
+    private volatile Runnable admission = () -> {};
 
     /** @param leaderWaitMs how long to keep trying while there is no leader or it cannot be reached */
     public LeaderRetry(Replica replica, LeaderEvents events, LongSupplier leaderWaitMs) {
         this.replica = replica;
         this.events = events;
         this.leaderWaitMs = leaderWaitMs;
+    }
+
+    /** @param check runs before each call, and throws to refuse it */
+    public void admitBy(Runnable check) {
+        admission = check;
     }
 
     /** The call to try at the leader. */
@@ -80,6 +86,7 @@ public final class LeaderRetry {
      *     says so
      */
     public <T> T run(Deadline deadline, Call<T> call) {
+        admission.run();
         Deadline giveUp = null;
         RegistryException unknown = null;
         while (true) {

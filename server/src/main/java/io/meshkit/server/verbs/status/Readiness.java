@@ -1,6 +1,7 @@
 package io.meshkit.server.verbs.status;
 
 import io.grpc.Context;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.waiting.Deadline;
@@ -14,6 +15,9 @@ import java.util.function.BooleanSupplier;
 public final class Readiness {
     private static final long WAIT_MS = 1_000;
 
+    /** How long a call waits for a starting node that knows the leader, and may be about to catch up. */
+    private static final long STARTING_WAIT_MS = 200;
+
     private final Barrier barrier;
     private final BooleanSupplier begun;
     private volatile boolean draining;
@@ -24,9 +28,31 @@ public final class Readiness {
         this.barrier = barrier;
     }
 
-    /** From now on the node is not ready, so that load balancers stop sending calls before it stops. */
+    /** From now on the node is not ready, and refuses the calls that need the quorum. */
     public void drain() {
         draining = true;
+    }
+
+    /** Whether the node has caught up with the quorum once since it started, and has not begun to stop. */
+    public boolean acceptsCalls() {
+        if (!draining && barrier.newest().isEmpty() && barrier.knowsLeader()) {
+            passes(STARTING_WAIT_MS);
+        }
+        return !draining && barrier.newest().isPresent();
+    }
+
+    /** @throws RegistryException NO_LEADER or NO_QUORUM unless the node {@linkplain #acceptsCalls accepts calls} */
+    public void requireAccepting() {
+        if (!acceptsCalls()) {
+            throw RegistryException.of(
+                    draining || barrier.knowsLeader() ? ErrorCode.NO_QUORUM : ErrorCode.NO_LEADER,
+                    draining
+                            ? "this node is stopping"
+                            : barrier.knowsLeader()
+                                    ? "this node is starting, and has not caught up with the quorum yet"
+                                    : "no leader is known: this node has not reached one since it started",
+                    "use another node; a majority of the members must run and reach each other; see: omnirelay quorum status");
+        }
     }
 
     public boolean isReady() {
@@ -41,18 +67,18 @@ public final class Readiness {
         if (draining || !begun.getAsBoolean()) {
             return false;
         }
-        if (passedRecently()) {
-            return true;
-        }
+        return passedRecently() || (passes(Math.min(WAIT_MS, asker.remainingMs() / 2)) && !draining);
+    }
+
+    private boolean passes(long waitMs) {
         try {
-            long waitMs = Math.min(WAIT_MS, asker.remainingMs() / 2);
             // Not in the caller's context: a cancelled call says nothing about this node.
             Context.ROOT
                     .wrap(() -> {
                         barrier.confirm(Deadline.inMs(waitMs));
                     })
                     .run();
-            return !draining;
+            return true;
         } catch (RegistryException e) {
             return false;
         }

@@ -1,7 +1,9 @@
 package io.meshkit.server.verbs.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meshkit.api.RegistryException;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.FakeLeader;
@@ -17,6 +19,17 @@ class ReadinessTest {
     private final Barrier barrier =
             new Barrier(replica, leader, new LeaderRetry(replica, new LeaderEvents(replica), () -> 300));
     private final Readiness readiness = new Readiness(barrier, () -> true);
+
+    @Test
+    void drained_refusesCallsRetryably() {
+        readiness.drain();
+
+        assertThatThrownBy(readiness::requireAccepting)
+                .hasMessageContaining("stopping")
+                .isInstanceOfSatisfying(
+                        RegistryException.class,
+                        refusal -> assertThat(refusal.code().retryable()).isTrue());
+    }
 
     @Test
     void isReady_onTheLeader() {

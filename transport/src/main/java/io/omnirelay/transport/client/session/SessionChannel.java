@@ -88,7 +88,8 @@ public final class SessionChannel extends Channel {
         }
     }
 
-    Channel plain() {
+    /** The channel below, on which calls go by themselves. */
+    public Channel plain() {
         return channel;
     }
 

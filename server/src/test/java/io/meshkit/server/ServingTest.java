@@ -1,0 +1,132 @@
+package io.meshkit.server;
+
+import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.StatusRuntimeException;
+import io.grpc.health.v1.HealthCheckRequest;
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.grpc.health.v1.HealthGrpc;
+import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.server.process.TestQuorum;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.ReadLevel;
+import io.meshkit.v1.ReadOptions;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.client.OmniRelayChannel;
+import io.omnirelay.transport.client.http3.Http3Channel;
+import io.omnirelay.transport.grpc.wire.HealthChecks;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A node tells its clients when they should use another node, or another connection. */
+@Timeout(180)
+class ServingTest {
+    private static final String NODE = "node-1";
+
+    @TempDir
+    Path directory;
+
+    private static void await(BooleanSupplier condition) throws InterruptedException {
+        while (!condition.getAsBoolean()) {
+            Thread.sleep(20);
+        }
+    }
+
+    private static boolean is(ServingStatus status, ManagedChannel channel) {
+        try {
+            return HealthGrpc.newBlockingStub(channel)
+                            .check(HealthCheckRequest.newBuilder()
+                                    .setService(HealthChecks.SERVICE)
+                                    .build())
+                            .getStatus()
+                    == status;
+        } catch (StatusRuntimeException e) {
+            channel.resetConnectBackoff();
+            return false;
+        }
+    }
+
+    private static void list(ManagedChannel channel, String token, ReadLevel level) {
+        var unused = TestQuorum.as(token, PeerServiceGrpc.newBlockingStub(channel))
+                .listPeers(ListPeersRequest.newBuilder()
+                        .setRead(ReadOptions.newBuilder().setLevel(level))
+                        .build());
+    }
+
+    @Test
+    void nodeWithoutItsQuorum_sendsClientsAway_andAfterARestartRefusesAtOnce() throws Exception {
+        // A call that waited for a leader would run into its own deadline, and fail with another code.
+        Map<String, String> settings = Map.of("limits", "{leader-wait-ms: 60000}");
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 2, settings)) {
+            ManagedChannel channel = quorum.channel(NODE);
+            await(() -> is(ServingStatus.SERVING, channel));
+
+            quorum.stop("node-2");
+            await(() -> channel.getState(false) == ConnectivityState.IDLE);
+            assertThat(is(ServingStatus.NOT_SERVING, channel)).isTrue();
+
+            quorum.stop(NODE);
+            quorum.startInJvm(NODE);
+            await(() -> is(ServingStatus.NOT_SERVING, channel));
+            assertThatThrownBy(() -> list(channel, ADMIN_TOKEN, ReadLevel.READ_LEVEL_LINEARIZABLE))
+                    .hasMessageContainingAll("UNAVAILABLE", "since it started");
+            assertThatThrownBy(() -> list(channel, "mkr_a-token-that-it-may-not-know-yet", ReadLevel.READ_LEVEL_LOCAL))
+                    .hasMessageContainingAll("UNAVAILABLE", "since it started");
+            list(channel, ADMIN_TOKEN, ReadLevel.READ_LEVEL_LOCAL);
+
+            quorum.startInJvm("node-2");
+            await(() -> is(ServingStatus.SERVING, channel));
+            list(channel, ADMIN_TOKEN, ReadLevel.READ_LEVEL_LINEARIZABLE);
+        }
+    }
+
+    @Test
+    void connectionWhoseCertificateHasExpired_isClosedOnEveryTransport_andOthersStay() throws Exception {
+        try (TestQuorum quorum = TestQuorum.inJvm(directory, 1, Map.of())) {
+            QuorumFiles.Member member = quorum.member(NODE);
+            Credential credential = quorum.files().clientCertificate("workload/a");
+            TlsMaterial tls = new TlsMaterial(
+                    credential.certificatePem(),
+                    credential.privateKeyPem(),
+                    quorum.files().clientCaPem());
+            List<ManagedChannel> expiring = List.of(
+                    OmniRelayChannel.builder("127.0.0.1", member.grpc())
+                            .tls(tls)
+                            .build(),
+                    OmniRelayChannel.builder("127.0.0.1", member.https())
+                            .tls(tls)
+                            .build(),
+                    Http3Channel.builder("127.0.0.1", member.https()).tls(tls).build());
+            try {
+                for (ManagedChannel channel : expiring) {
+                    await(() -> is(ServingStatus.SERVING, channel));
+                    // An open stream keeps the connection from being closed as idle.
+                    HealthGrpc.newBlockingStub(channel)
+                            .watch(HealthCheckRequest.getDefaultInstance())
+                            .next();
+                }
+                ManagedChannel withoutCertificate = quorum.channel(NODE);
+                await(() -> is(ServingStatus.SERVING, withoutCertificate));
+
+                quorum.clock(NODE).jump(Duration.ofDays(2));
+
+                await(() -> expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
+                assertThat(withoutCertificate.getState(false)).isEqualTo(ConnectivityState.READY);
+            } finally {
+                expiring.forEach(ManagedChannel::shutdownNow);
+            }
+        }
+    }
+}

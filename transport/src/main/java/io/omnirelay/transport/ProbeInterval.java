@@ -1,0 +1,36 @@
+package io.omnirelay.transport;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.omnirelay.transport.grpc.wire.HealthChecks;
+import java.time.Duration;
+import java.util.function.IntSupplier;
+
+/** Tells clients how often to check the server's health, so that the checks of a large fleet stay cheap. */
+final class ProbeInterval implements ServerInterceptor {
+    private static final int PROBES_PER_SECOND_MAX = 500;
+
+    private volatile IntSupplier connections = () -> 0;
+
+    void count(IntSupplier openConnections) {
+        connections = openConnections;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return next.startCall(
+                new SimpleForwardingServerCall<Q, R>(call) {
+                    @Override
+                    public void sendHeaders(Metadata response) {
+                        HealthChecks.putInterval(
+                                response, Duration.ofMillis(1_000L * connections.getAsInt() / PROBES_PER_SECOND_MAX));
+                        super.sendHeaders(response);
+                    }
+                },
+                headers);
+    }
+}

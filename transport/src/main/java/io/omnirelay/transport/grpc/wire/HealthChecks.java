@@ -1,0 +1,33 @@
+package io.omnirelay.transport.grpc.wire;
+
+import io.grpc.Metadata;
+import java.time.Duration;
+
+/** What servers and clients agree on, beyond {@code grpc.health.v1}, to probe a connection. */
+public final class HealthChecks {
+    /** The service name that is SERVING while the server is ready for calls. */
+    public static final String SERVICE = "ready";
+
+    private static final Metadata.Key<String> INTERVAL =
+            Metadata.Key.of("omnirelay-probe-interval-ms", Metadata.ASCII_STRING_MARSHALLER);
+    private static final long INTERVAL_MAX_MS = 15_000;
+
+    private HealthChecks() {}
+
+    /** Asks the client to wait this long between routine checks. */
+    public static void putInterval(Metadata headers, Duration interval) {
+        headers.put(INTERVAL, Long.toString(Math.min(interval.toMillis(), INTERVAL_MAX_MS)));
+    }
+
+    /** The interval that the server has asked for, or zero. */
+    public static Duration interval(Metadata headers) {
+        String ms = headers.get(INTERVAL);
+        try {
+            return ms == null
+                    ? Duration.ZERO
+                    : Duration.ofMillis(Math.min(Long.parseUnsignedLong(ms), INTERVAL_MAX_MS));
+        } catch (NumberFormatException e) {
+            return Duration.ZERO;
+        }
+    }
+}

@@ -1,0 +1,27 @@
+package io.omnirelay.transport.http;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import java.util.Collection;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
+
+/** Finds TCP connections by their TLS session. */
+public final class Established {
+    private Established() {}
+
+    /** Acts on each connection whose handshake is complete and whose session matches, on its event loop. */
+    public static void forEach(Collection<Channel> connections, Predicate<SSLSession> which, Consumer<Channel> action) {
+        for (Channel connection : connections) {
+            connection.eventLoop().execute(() -> {
+                SslHandler tls = connection.pipeline().get(SslHandler.class);
+                if (tls != null
+                        && tls.handshakeFuture().isSuccess()
+                        && which.test(tls.engine().getSession())) {
+                    action.accept(connection);
+                }
+            });
+        }
+    }
+}
