@@ -5,6 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.CallTask;
+import io.meshkit.client.internal.calls.Latency;
 import io.meshkit.client.internal.calls.LeaseSplit;
 import io.meshkit.client.internal.calls.MethodTraits;
 import io.meshkit.client.internal.calls.NodeChannel;
@@ -14,10 +15,11 @@ import io.meshkit.client.internal.calls.Reach;
 import io.meshkit.client.internal.calls.RegionScout;
 import io.meshkit.client.internal.calls.Regions;
 import io.meshkit.client.internal.threads.Callbacks;
-import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReadInfo;
+import io.meshkit.v1.WhoAmIRequest;
+import io.meshkit.v1.WhoAmIResponse;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -47,6 +49,7 @@ final class Calls implements CallContext {
     private final List<Consumer<CallReport>> listeners;
     private final ClientObserver observer;
     private final PermitQueue permits = new PermitQueue();
+    private final Latency latency = new Latency();
     private final ScheduledThreadPoolExecutor scheduler;
     private final ConcurrentMap<MethodDescriptor<?, ?>, MethodTraits> traits = new ConcurrentHashMap<>();
     private final AtomicLong learnedAtNanos = new AtomicLong(System.nanoTime() - RELEARN_NANOS);
@@ -144,8 +147,9 @@ final class Calls implements CallContext {
         if (age < (router.leader() == null ? LEARN_NANOS : RELEARN_NANOS) || !learnedAtNanos.compareAndSet(last, now)) {
             return;
         }
-        var status = QuorumServiceGrpc.getGetQuorumStatusMethod();
-        var unused = task(status, traits(status).at(reach), GetQuorumStatusRequest.getDefaultInstance(), LEARNING, true)
+        // Unlike the quorum's status, every credential may ask for this.
+        var whoAmI = QuorumServiceGrpc.getWhoAmIMethod();
+        var unused = task(whoAmI, traits(whoAmI).at(reach), WhoAmIRequest.getDefaultInstance(), LEARNING, true)
                 .start();
     }
 
@@ -173,6 +177,11 @@ final class Calls implements CallContext {
     @Override
     public PermitQueue permits() {
         return permits;
+    }
+
+    @Override
+    public Latency latency() {
+        return latency;
     }
 
     @Override
@@ -225,6 +234,8 @@ final class Calls implements CallContext {
     public void observe(NodeRouter router, NodeChannel node, MethodTraits traits, Message response) {
         if (response instanceof GetQuorumStatusResponse status) {
             router.learnLeader(status.getLeader());
+        } else if (response instanceof WhoAmIResponse caller) {
+            router.learnLeader(caller.getLeader());
         } else if (traits.info() != null && response.hasField(traits.info())) {
             String role = ((ReadInfo) response.getField(traits.info())).getRole();
             if (role.equals("leader")) {

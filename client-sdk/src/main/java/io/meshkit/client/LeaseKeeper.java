@@ -31,7 +31,6 @@ final class LeaseKeeper {
     /** Leases in one call, as the contract allows. */
     static final int BATCH_MAX = 1_000;
 
-    private static final int PATIENCE_SHARE = 5;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final Call call;
@@ -55,7 +54,6 @@ final class LeaseKeeper {
         private final Executor callbacks;
         private volatile long goodUntilNanos;
         private long nextNanos;
-        private long askedNanos;
         private boolean asking;
         /** Another region holds it than the others. */
         private boolean abroad;
@@ -162,7 +160,6 @@ final class LeaseKeeper {
                     // Who is due within a tenth of its TTL goes along.
                     if (isDue(kept, now, kept.ttlNanos / 10) && due.size() < BATCH_MAX) {
                         kept.asking = true;
-                        kept.askedNanos = now;
                         due.add(kept);
                     }
                 }
@@ -175,9 +172,8 @@ final class LeaseKeeper {
         batches.forEach(batch -> send(batch, now));
     }
 
-    /** Also while an answer is awaited that takes long: a node may wait for a leader that is gone, and another know the next. */
     private static boolean isDue(Kept kept, long now, long early) {
-        return kept.asking ? now - kept.askedNanos >= kept.ttlNanos / PATIENCE_SHARE : now - kept.nextNanos >= -early;
+        return !kept.asking && now - kept.nextNanos >= -early;
     }
 
     private void send(List<Kept> due, long sentNanos) {
@@ -217,10 +213,8 @@ final class LeaseKeeper {
             if (over) {
                 drop(kept);
             } else {
-                // Not less, if an earlier question is answered last.
-                long more = Math.max(0, sentNanos + kept.ttlNanos - kept.goodUntilNanos);
-                kept.goodUntilNanos += more;
-                kept.nextNanos = kept.goodUntilNanos - kept.ttlNanos + period(kept);
+                kept.goodUntilNanos = sentNanos + kept.ttlNanos;
+                kept.nextNanos = sentNanos + period(kept);
             }
         }
         if (over) {

@@ -111,20 +111,15 @@ class LeaseKeeperTest {
         assertThat(calls).hasSize(before);
     }
 
+    /** The call itself goes to other nodes; see NodeHealthTest. */
     @Test
-    void silentNode_doesNotKeepOthersFromBeingAsked() {
+    void keepAliveInFlight_isNotSentAgain() {
         LeaseHandle lease = keep(7);
         pass(1_000);
-        pass(650);
-        assertThat(calls).hasSize(2);
+        pass(950);
+        assertThat(calls).hasSize(1);
         answer(LeaseState.LEASE_STATE_ALIVE);
-        Duration left = lease.remaining();
-        assertThat(left).isEqualTo(Duration.ofMillis(2_950));
-        answers.get(0)
-                .complete(KeepAliveResponse.newBuilder()
-                        .addLeases(LeaseStatus.newBuilder().setId(7).setState(LeaseState.LEASE_STATE_ALIVE))
-                        .build());
-        assertThat(lease.remaining()).isEqualTo(left);
+        assertThat(lease.remaining()).isEqualTo(Duration.ofMillis(2_050));
     }
 
     @Test

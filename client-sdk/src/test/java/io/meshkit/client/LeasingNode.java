@@ -5,7 +5,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.GetPeerResponse;
-import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.LeaseServiceGrpc;
@@ -21,6 +20,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.ResignResponse;
+import io.meshkit.v1.WhoAmIResponse;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -36,7 +36,7 @@ final class LeasingNode implements AutoCloseable {
 
     LeasingNode(TestTls tls) {
         node = new FakeNode("node-1", tls);
-        node.on(QuorumServiceGrpc.getGetQuorumStatusMethod(), q -> GetQuorumStatusResponse.getDefaultInstance());
+        node.on(QuorumServiceGrpc.getWhoAmIMethod(), q -> WhoAmIResponse.getDefaultInstance());
         node.on(PeerServiceGrpc.getRegisterPeerMethod(), this::register);
         node.on(PeerServiceGrpc.getLeavePeerMethod(), this::leave);
         node.on(

@@ -24,6 +24,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReadInfo;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
+import io.meshkit.v1.WhoAmIResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -80,6 +81,7 @@ class MeshKitClientTest {
     private FakeNode node(String id) {
         FakeNode node = new FakeNode(id, tls);
         node.on(QuorumServiceGrpc.getGetQuorumStatusMethod(), q -> GetQuorumStatusResponse.getDefaultInstance());
+        node.on(QuorumServiceGrpc.getWhoAmIMethod(), q -> WhoAmIResponse.getDefaultInstance());
         opened.add(node);
         return node;
     }

@@ -8,7 +8,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
-import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeadershipServiceGrpc;
@@ -20,6 +19,7 @@ import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WatchPeersRequest;
 import io.meshkit.v1.WatchResponse;
+import io.meshkit.v1.WhoAmIResponse;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +61,7 @@ class UserCodeTest {
     void open() {
         node = new FakeNode("node-1", tls);
         feed.serve(node);
-        node.on(QuorumServiceGrpc.getGetQuorumStatusMethod(), q -> GetQuorumStatusResponse.getDefaultInstance());
+        node.on(QuorumServiceGrpc.getWhoAmIMethod(), q -> WhoAmIResponse.getDefaultInstance());
         node.on(
                 PeerServiceGrpc.getGetPeerMethod(),
                 q -> GetPeerResponse.newBuilder()

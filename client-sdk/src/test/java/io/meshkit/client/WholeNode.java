@@ -9,14 +9,14 @@ import io.grpc.stub.StreamObserver;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
-import io.meshkit.v1.GetQuorumStatusRequest;
-import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc.PeerServiceImplBase;
 import io.meshkit.v1.QuorumServiceGrpc.QuorumServiceImplBase;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
+import io.meshkit.v1.WhoAmIRequest;
+import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.OmniRelayServer;
 import io.omnirelay.transport.TlsMaterial;
@@ -130,8 +130,8 @@ final class WholeNode implements AutoCloseable {
 
     private final class Quorum extends QuorumServiceImplBase {
         @Override
-        public void getQuorumStatus(GetQuorumStatusRequest request, StreamObserver<GetQuorumStatusResponse> observer) {
-            observer.onNext(GetQuorumStatusResponse.getDefaultInstance());
+        public void whoAmI(WhoAmIRequest request, StreamObserver<WhoAmIResponse> observer) {
+            observer.onNext(WhoAmIResponse.getDefaultInstance());
             observer.onCompleted();
         }
 

@@ -16,6 +16,8 @@ public interface CallContext {
     /** Those who wait for a node that may be tried. */
     PermitQueue permits();
 
+    Latency latency();
+
     /** As {@link System#nanoTime}. */
     long nanoTime();
 

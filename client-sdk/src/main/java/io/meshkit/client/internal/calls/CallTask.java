@@ -1,49 +1,49 @@
 package io.meshkit.client.internal.calls;
 
 import com.google.protobuf.Message;
-import io.grpc.CallOptions;
-import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
-import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallObserver;
 import io.meshkit.client.CallReport;
 import io.meshkit.client.CallSettings;
-import io.meshkit.client.DowngradeEvent;
 import io.meshkit.client.Negotiated;
 import io.meshkit.client.Reply;
 import io.meshkit.client.ResponseInfo;
 import io.meshkit.client.internal.calls.Failures.Failure;
+import io.meshkit.client.internal.calls.MethodTraits.Hedging;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.client.internal.calls.PermitQueue.Waiter;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ErrorDetail.Applied;
-import io.omnirelay.transport.DowngradeHeader;
-import io.omnirelay.transport.NegotiatedTransport;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call: attempts, one at a time, until an answer, a rejection or the deadline.
+ * One call: attempts until an answer, a rejection or the deadline.
  *
- * <p>A round tries each node once without a pause; between rounds it backs off. What decides whether an attempt is
- * repeated is {@link #mayRepeat}. Attempts follow one another, so that the fields need no lock: gRPC's callbacks of
- * one attempt happen before the next one starts.
+ * <p>A round tries each node once without a pause; between rounds it backs off. {@link #mayRepeat} decides whether a
+ * failed attempt is repeated. An attempt that is hedged stays in flight, but from then on only its success counts. So
+ * one thread at a time continues the call, the one that has {@linkplain CallAttempt#takeOver taken over} from the last
+ * attempt, and the fields need no lock.
  */
-public final class CallTask<Q extends Message, R extends Message> implements RegionScout.Traveller {
-    private static final Metadata.Key<String> TRANSPORT =
-            Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> DOWNGRADE =
-            Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
-    private static final String PROTOBUF = NegotiatedTransport.Encoding.PROTOBUF.label();
+public final class CallTask<Q extends Message, R extends Message>
+        implements RegionScout.Traveller, CallAttempt.Owner<R> {
     private static final long SLOW_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+    private static final long HEDGE_MIN_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** The transport ends an attempt at the deadline and knows more about the cause, so it gets this long to do so. */
+    private static final long DEADLINE_GRACE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
     private final CallContext context;
     private final MethodDescriptor<Q, R> method;
@@ -58,7 +58,12 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
     private final CompletableFuture<Reply<R>> result = new CompletableFuture<>();
     private final Set<NodeChannel> tried = new HashSet<>();
 
-    private int attempts;
+    /** With the headers that each is sent with. */
+    private final Map<CallAttempt<R>, Metadata> inFlight = new ConcurrentHashMap<>(4);
+
+    private final AtomicBoolean finished = new AtomicBoolean();
+
+    private final AtomicInteger attempts = new AtomicInteger();
     private int rounds;
     private int faults;
     /** The first region in which an attempt of this mutation may have been applied. */
@@ -68,8 +73,6 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
     private @Nullable Failure lastFailure;
 
     private @Nullable ResponseInfo lastInfo;
-
-    private volatile @Nullable Attempt current;
 
     public CallTask(
             CallContext context,
@@ -90,16 +93,15 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         this.prefersLeader = traits.prefersLeader(request);
     }
 
-    /** Starts the first attempt. Cancelling the future cancels the attempt under way. */
+    /** Starts the first attempt. Cancelling the future cancels the attempts in flight. */
     public CompletableFuture<Reply<R>> start() {
         context.scout().add(this);
         result.whenComplete((reply, failure) -> {
             context.scout().remove(this);
-
             if (result.isCancelled()) {
                 observer.cancelled();
-                cancel("cancelled by the caller");
             }
+            inFlight.keySet().forEach(CallAttempt::cancel);
         });
         attempt();
         return result;
@@ -110,17 +112,10 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         boolean slow = itinerary.follows() && nowNanos - startNanos >= SLOW_NANOS;
 
         if (slow && settings.retries() && itinerary.isAstray()) {
-            cancel("another region is the primary now");
+            // Another region is the primary now. An attempt that has no route yet fails by itself.
+            inFlight.keySet().stream().filter(each -> each.negotiated() != null).forEach(CallAttempt::cancel);
         }
         return slow;
-    }
-
-    private void cancel(String why) {
-        Attempt attempt = current;
-        ClientCall<Q, R> call = attempt == null ? null : attempt.call;
-        if (call != null) {
-            call.cancel(why, null);
-        }
     }
 
     private void attempt() {
@@ -131,78 +126,87 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         if (permit == null) {
             return;
         }
-        attempts++;
+        attempts.incrementAndGet();
+        CallAttempt<R> attempt = new CallAttempt<>(permit, this, context.nanoTime());
         try {
-            sendWhenRouted(permit, context.headers());
+            inFlight.put(attempt, context.headers());
+            if (!attempt.start()) {
+                // A client that is closed runs no timers, but it gives every waiting attempt a route.
+                context.later(() -> expireUnsent(attempt), deadlineNanos - context.nanoTime());
+            }
         } catch (RuntimeException e) {
-            permit.end();
+            attempt.cancel();
             broken(e);
         }
     }
 
     /** Setting up a transport can take seconds, and the deadline covers that as well. */
-    private void sendWhenRouted(AttemptPermit permit, Metadata headers) {
-        AtomicBoolean waiting = new AtomicBoolean(true);
-        permit.choose(route -> {
-            if (waiting.getAndSet(false)) {
-                send(permit, route, headers);
-            }
-        });
-        if (!waiting.get()) {
-            return;
+    private void expireUnsent(CallAttempt<R> attempt) {
+        if (attempt.withdraw() && attempt.takeOver()) {
+            giveUp(Failures.tooLate(attempt.node()), lastInfo);
         }
-        Runnable tooLate = () -> {
-            if (waiting.getAndSet(false)) {
-                permit.end();
-                if (!result.isDone()) {
-                    giveUp(Failures.tooLate(permit.node()), lastInfo);
-                }
-            }
-        };
-        // A client that is closed runs no timers, but it gives every waiting attempt a route.
-        context.later(tooLate, deadlineNanos - context.nanoTime());
     }
 
-    /** Sends the attempt; from here on it may have been applied. */
-    private void send(AttemptPermit permit, Route route, Metadata headers) {
-        if (result.isDone()) {
-            permit.end();
-            return;
-        }
+    @Override
+    public void routed(CallAttempt<R> attempt, Route route) {
         long remainingNanos = deadlineNanos - context.nanoTime();
-        if (remainingNanos <= 0) {
-            permit.end();
-            giveUp(Failures.tooLate(permit.node()), info(permit.node(), route, PROTOBUF));
+        if (result.isDone() || remainingNanos <= 0) {
+            attempt.cancel();
+            if (attempt.takeOver()) {
+                giveUp(Failures.tooLate(attempt.node()), info(attempt));
+            }
             return;
         }
         long allowedNanos = settings.retries() && traits.repeatable()
                 ? Math.min(
                         remainingNanos, context.retryPolicy().attemptTimeout().toNanos())
                 : remainingNanos;
-        DowngradeEvent downgrade = route.downgrade();
-        if (downgrade != null) {
-            headers.put(DOWNGRADE, downgrade.reason().label());
-        }
-        observer.attempt(permit.node().endpoint(), route.kind(), headers);
+        Metadata headers = Objects.requireNonNull(inFlight.get(attempt));
         try {
-            ClientCall<Q, R> call = route.channel()
-                    .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(allowedNanos, TimeUnit.NANOSECONDS));
-
-            Attempt attempt = new Attempt(permit, route);
-            current = attempt;
-            call.start(attempt, headers);
-            call.request(2);
-            call.sendMessage(request);
-            call.halfClose();
-            // Only now: a call that another thread has cancelled cannot be sent.
-            attempt.call = call;
-            if (result.isCancelled()) {
-                cancel("cancelled by the caller");
-            }
+            observer.attempt(attempt.node().endpoint(), route.kind(), headers);
+            attempt.send(route, method, request, headers, allowedNanos);
         } catch (RuntimeException e) {
-            permit.end();
+            attempt.cancel();
             broken(e);
         }
+    }
+
+    @Override
+    public void check(CallAttempt<R> attempt, boolean unhealthy) {
+        long now = context.nanoTime();
+        if (now - deadlineNanos >= DEADLINE_GRACE_NANOS) {
+            // The I/O threads may be stuck, and must not keep the caller waiting.
+            if (attempt.takeOver()) {
+                giveUp(Failures.unanswered(attempt.node()), info(attempt));
+            }
+        } else if (settings.retries() && itinerary.node() == null && (unhealthy || isLate(attempt, now))) {
+            hedge(attempt);
+        }
+    }
+
+    private boolean isLate(CallAttempt<R> attempt, long now) {
+        long delayNanos = Math.min(
+                context.latency().limitNanos(HEDGE_MIN_NANOS),
+                settings.deadline().toNanos() / 3);
+        return traits.hedging() == Hedging.IF_LATE && now - attempt.startNanos() >= delayNanos;
+    }
+
+    /** Makes the next attempt now, if there is a healthy node at which the call is not in flight already. */
+    private void hedge(CallAttempt<R> slow) {
+        Set<NodeChannel> asked =
+                inFlight.keySet().stream().map(CallAttempt::node).collect(Collectors.toSet());
+        boolean overlaps = traits.hedging() != Hedging.NEVER;
+        if (!itinerary.router().hasServingBesides(asked) || !(overlaps || slow.withdraw()) || !slow.takeOver()) {
+            return;
+        }
+        if (!overlaps) {
+            inFlight.remove(slow);
+        } else if (!traits.safe() && doubted == null) {
+            doubted = itinerary.router();
+        }
+        tried.clear();
+        tried.addAll(asked);
+        attempt();
     }
 
     /** Nothing that a registry says: for example, there is no token. */
@@ -210,22 +214,32 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         ErrorDetail detail = e instanceof RegistryException known
                 ? known.detail()
                 : RegistryException.detail(ErrorCode.INTERNAL, e.toString(), "").build();
-        ended(new CallReport(method.getBareMethodName(), null, null, detail));
-        result.completeExceptionally(e);
+        if (finish(new CallReport(method.getBareMethodName(), null, null, detail))) {
+            result.completeExceptionally(e);
+        }
     }
 
-    private void ended(CallReport report) {
+    /** Reports the end of the call. @return false if it has ended already */
+    private boolean finish(CallReport report) {
+        if (result.isDone() || finished.getAndSet(true)) {
+            return false;
+        }
         context.ended(report);
         observer.ended(report);
+        return true;
     }
 
-    private ResponseInfo info(NodeChannel node, Route route, String encoding) {
-        return new ResponseInfo(
-                node.node(),
-                new Negotiated(route.kind(), encoding, route.downgrade()),
-                attempts,
-                traits.requestId(request),
-                Duration.ofNanos(context.nanoTime() - startNanos));
+    /** Null if the attempt has no route yet. */
+    private @Nullable ResponseInfo info(CallAttempt<R> attempt) {
+        Negotiated negotiated = attempt.negotiated();
+        return negotiated == null
+                ? null
+                : new ResponseInfo(
+                        attempt.node().node(),
+                        negotiated,
+                        attempts.get(),
+                        traits.requestId(request),
+                        Duration.ofNanos(context.nanoTime() - startNanos));
     }
 
     /** The permission for the next attempt; null if the call waits for one, or is over. */
@@ -292,22 +306,37 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
                                         .toList()));
     }
 
-    private void succeeded(AttemptPermit permit, Route route, String encoding, R response) {
-        NodeChannel node = permit.node();
-        permit.answered(route);
-        itinerary.accepted(node, false);
-        context.observe(itinerary.router(), node, traits, response);
-        ResponseInfo info = info(node, route, encoding);
-        ended(new CallReport(method.getBareMethodName(), info, response, null));
-        result.complete(new Reply<>(response, info));
+    @Override
+    public void succeeded(CallAttempt<R> attempt, R response) {
+        inFlight.remove(attempt);
+        attempt.takeOver();
+        long tookNanos = context.nanoTime() - attempt.startNanos();
+        // Some verbs are slow by nature. While one waits, the probes measure the node.
+        if (tookNanos < NodeHealth.CALL_INTERVAL_NANOS || traits.hedging() == Hedging.IF_LATE) {
+            context.latency().add(tookNanos);
+        }
+        itinerary.accepted(attempt.node(), false);
+        context.observe(itinerary.router(), attempt.node(), traits, response);
+        ResponseInfo info = Objects.requireNonNull(info(attempt));
+        if (finish(new CallReport(method.getBareMethodName(), info, response, null))) {
+            result.complete(new Reply<>(response, info));
+        }
     }
 
-    private void failed(AttemptPermit permit, Route route, String encoding, Failure failure) {
-        NodeChannel node = permit.node();
-        learn(permit, route, failure);
+    @Override
+    public void failed(CallAttempt<R> attempt, Failure failure) {
+        inFlight.remove(attempt);
+        if (!attempt.takeOver() || result.isDone()) {
+            return;
+        }
+        NodeChannel node = attempt.node();
+        if (!failure.fromNode() || failure.isAboutQuorum()) {
+            itinerary.router().notLeader(node);
+        }
+        itinerary.router().learnLeader(failure.detail().getLeaderHint());
         ErrorDetail detail = failure.detail();
         boolean doubt = failure.connected() && detail.getApplied() == Applied.APPLIED_UNKNOWN && !traits.safe();
-        ResponseInfo info = info(node, route, encoding);
+        ResponseInfo info = info(attempt);
         boolean onward = itinerary.leadsOn(node, failure)
                 && LeaseSplit.ofPrimary(LeaseSplit.ids(request), detail).isEmpty();
         if (!settings.retries() || !(onward || mayRepeat(failure) || itinerary.mayTrustAnother(node, failure))) {
@@ -328,21 +357,6 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         } else if (!context.later(this::attempt, pauseNanos)) {
             giveUp(failure, info);
         }
-    }
-
-    private void learn(AttemptPermit permit, Route route, Failure failure) {
-        NodeChannel node = permit.node();
-        if (failure.fromNode()) {
-            permit.answered(route);
-        } else {
-            permit.failed(route, failure);
-            itinerary.router().notLeader(node);
-        }
-        switch (failure.code()) {
-            case NO_LEADER, NO_QUORUM, LEADERSHIP_LOST -> itinerary.router().notLeader(node);
-            default -> {}
-        }
-        itinerary.router().learnLeader(failure.detail().getLeaderHint());
     }
 
     /**
@@ -399,7 +413,7 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
      * a refusal at a node's door, the word of another region, or no answer, does not.
      */
     private void giveUp(Failure failure, @Nullable ResponseInfo info) {
-        ErrorDetail detail = itinerary.explained(failure, withEarlierReason(failure));
+        ErrorDetail detail = itinerary.explained(failure, Failures.withEarlierReason(failure, lastFailure));
         if (doubted != null && detail.getApplied() != Applied.APPLIED_UNKNOWN) {
             switch (failure.code()) {
                 case UNAUTHENTICATED, FORBIDDEN, LIMIT_EXCEEDED, INVALID_REQUEST ->
@@ -409,7 +423,8 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
                 case OVERLOADED, NO_LEADER, NO_QUORUM ->
                     detail = RegistryException.detail(
                                     ErrorCode.DEADLINE_EXCEEDED,
-                                    "no outcome after " + attempts + " attempts; the last: " + detail.getMessage(),
+                                    "no outcome after " + attempts.get() + " attempts; the last: "
+                                            + detail.getMessage(),
                                     detail.getHint())
                             .build();
                 default -> {
@@ -423,81 +438,8 @@ public final class CallTask<Q extends Message, R extends Message> implements Reg
         } else if (traits.safe()) {
             detail = detail.toBuilder().setApplied(Applied.APPLIED_NO).build();
         }
-        ended(new CallReport(method.getBareMethodName(), info, null, detail));
-        result.completeExceptionally(new RegistryException(detail));
-    }
-
-    /** An attempt that the deadline cut off says nothing; what the registry answered to the one before does. */
-    private ErrorDetail withEarlierReason(Failure failure) {
-        ErrorDetail detail = failure.detail();
-        Failure earlier = lastFailure;
-        if (failure.code() != ErrorCode.DEADLINE_EXCEEDED
-                || earlier == null
-                || earlier == failure
-                || !earlier.fromNode()) {
-            return detail;
-        }
-        return detail.toBuilder()
-                .setMessage("no answer in time; the one before was: "
-                        + earlier.detail().getMessage())
-                .setHint(earlier.detail().getHint())
-                .build();
-    }
-
-    /** Listens to one attempt. */
-    private final class Attempt extends ClientCall.Listener<R> {
-        private final AttemptPermit permit;
-        private final Route route;
-        private String encoding = PROTOBUF;
-        private @Nullable R response;
-        private volatile @Nullable ClientCall<Q, R> call;
-
-        Attempt(AttemptPermit permit, Route route) {
-            this.permit = permit;
-            this.route = route;
-        }
-
-        /** The first time, there is a stream on a connection. */
-        @Override
-        public void onReady() {
-            permit.connected();
-        }
-
-        @Override
-        public void onHeaders(Metadata headers) {
-            String named = headers.get(TRANSPORT);
-            if (named != null) {
-                encoding = named.substring(named.indexOf(';') + 1);
-            }
-        }
-
-        @Override
-        public void onMessage(R message) {
-            response = message;
-        }
-
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            try {
-                ended(status, trailers);
-            } finally {
-                permit.end();
-            }
-        }
-
-        private void ended(Status status, Metadata trailers) {
-            R answer = response;
-            if (status.isOk() && answer != null) {
-                succeeded(permit, route, encoding, answer);
-            } else if (status.isOk()) {
-                failed(
-                        permit,
-                        route,
-                        encoding,
-                        Failures.of(Status.INTERNAL.withDescription("no message in the answer"), null, permit.node()));
-            } else if (!result.isDone()) {
-                failed(permit, route, encoding, Failures.of(status, trailers, permit.node()));
-            }
+        if (finish(new CallReport(method.getBareMethodName(), info, null, detail))) {
+            result.completeExceptionally(new RegistryException(detail));
         }
     }
 }

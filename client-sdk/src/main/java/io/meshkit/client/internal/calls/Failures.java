@@ -38,9 +38,19 @@ public final class Failures {
             return ErrorCode.ofName(detail.getCode());
         }
 
-        boolean isAboutCredential() {
-            return code() == ErrorCode.UNAUTHENTICATED || code() == ErrorCode.FORBIDDEN;
+        /** Whether the node lacks a leader or a majority, which another node may have. */
+        boolean isAboutQuorum() {
+            ErrorCode code = code();
+            return code == ErrorCode.NO_LEADER || code == ErrorCode.NO_QUORUM || code == ErrorCode.LEADERSHIP_LOST;
         }
+
+        boolean isAboutCredential() {
+            return Failures.isAboutCredential(code());
+        }
+    }
+
+    public static boolean isAboutCredential(ErrorCode code) {
+        return code == ErrorCode.UNAUTHENTICATED || code == ErrorCode.FORBIDDEN;
     }
 
     static Failure of(Status status, @Nullable Metadata trailers, NodeChannel node) {
@@ -95,6 +105,27 @@ public final class Failures {
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build();
         return new Failure(detail, false, false);
+    }
+
+    /** The request may have been sent, and there is no answer. */
+    static Failure unanswered(NodeChannel node) {
+        return of(Status.DEADLINE_EXCEEDED.withDescription("no answer in time"), null, node);
+    }
+
+    /** An attempt that the deadline cut off says nothing; what the registry answered to the one before does. */
+    static ErrorDetail withEarlierReason(Failure failure, @Nullable Failure earlier) {
+        ErrorDetail detail = failure.detail();
+        if (failure.code() != ErrorCode.DEADLINE_EXCEEDED
+                || earlier == null
+                || earlier == failure
+                || !earlier.fromNode()) {
+            return detail;
+        }
+        return detail.toBuilder()
+                .setMessage("no answer in time; the one before was: "
+                        + earlier.detail().getMessage())
+                .setHint(earlier.detail().getHint())
+                .build();
     }
 
     private static boolean neverSent(Status status) {

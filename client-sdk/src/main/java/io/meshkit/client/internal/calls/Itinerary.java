@@ -2,8 +2,8 @@ package io.meshkit.client.internal.calls;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
-import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The way of one call or watch through the regions. Its attempts use it one after another; any thread may ask where it is. */
@@ -15,7 +15,7 @@ public final class Itinerary {
     private final Regions regions;
     private final Reach reach;
     private final @Nullable String node;
-    private final Set<NodeChannel> untrusted = new HashSet<>();
+    private final Set<NodeChannel> untrusted = ConcurrentHashMap.newKeySet();
     private volatile NodeRouter router;
     private volatile boolean redirected;
     private int redirects;

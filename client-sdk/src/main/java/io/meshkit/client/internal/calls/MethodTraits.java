@@ -13,6 +13,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.ReadInfo;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind    read, mutation or node verb
  * @param safe    changes nothing, so that repeating it is harmless
+ * @param hedging when a second attempt may be made while the first is in flight
  * @param reach   in which region it starts
  * @param options the request's MutationOptions, or null
  * @param read    the request's ReadOptions, or null
@@ -28,31 +30,58 @@ import org.jspecify.annotations.Nullable;
 public record MethodTraits(
         VerbKind kind,
         boolean safe,
+        Hedging hedging,
         Reach reach,
         @Nullable FieldDescriptor options,
         @Nullable FieldDescriptor read,
         @Nullable FieldDescriptor info) {
 
+    /** When a call is also sent to another node, without waiting for the end of the attempt in flight. */
+    public enum Hedging {
+        NEVER,
+        IF_UNHEALTHY,
+        /** Also if the node is healthy but the answer is late, because leases and shards depend on the call. */
+        IF_LATE
+    }
+
+    private static final Set<String> URGENT = Set.of("KeepAlive", "ClaimShards", "ReleaseShards");
     private static final FieldDescriptor REQUEST_ID =
             MutationOptions.getDescriptor().findFieldByNumber(MutationOptions.REQUEST_ID_FIELD_NUMBER);
 
     /** Reads the traits of a method whose schema is a protobuf method; of others nothing is assumed. */
     public static MethodTraits of(MethodDescriptor<?, ?> method) {
         if (!(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier supplier)) {
-            return new MethodTraits(VerbKind.VERB_KIND_NODE, method.isSafe(), Reach.HOME, null, null, null);
+            Hedging hedging = method.isSafe() ? Hedging.IF_UNHEALTHY : Hedging.NEVER;
+            return new MethodTraits(VerbKind.VERB_KIND_NODE, method.isSafe(), hedging, Reach.HOME, null, null, null);
         }
         Descriptors.MethodDescriptor verb = supplier.getMethodDescriptor();
         VerbKind kind = verb.getOptions().getExtension(Annotations.rule).getKind();
         boolean get = verb.getOptions().getExtension(AnnotationsProto.http).hasGet();
         FieldDescriptor read = fieldOf(verb.getInputType(), ReadOptions.getDescriptor());
         // A node verb that asks for a level of consistency reads, also as a POST: CanI.
+        boolean safe = kind == VerbKind.VERB_KIND_READ || get || read != null;
+        FieldDescriptor options = fieldOf(verb.getInputType(), MutationOptions.getDescriptor());
         return new MethodTraits(
                 kind,
-                kind == VerbKind.VERB_KIND_READ || get || read != null,
+                safe,
+                hedging(verb, safe || hasRequestId(kind, options)),
                 Reach.of(method, kind),
-                fieldOf(verb.getInputType(), MutationOptions.getDescriptor()),
+                options,
                 read,
                 fieldOf(verb.getOutputType(), ReadInfo.getDescriptor()));
+    }
+
+    private static Hedging hedging(Descriptors.MethodDescriptor verb, boolean repeatable) {
+        if (URGENT.contains(verb.getName())) {
+            return Hedging.IF_LATE;
+        }
+        // Only the attempt that is applied gets the secret, and the answer to the other one could arrive first.
+        boolean hasSecret = verb.getOutputType().findFieldByName("secret") != null;
+        return repeatable && !hasSecret ? Hedging.IF_UNHEALTHY : Hedging.NEVER;
+    }
+
+    private static boolean hasRequestId(VerbKind kind, @Nullable FieldDescriptor options) {
+        return kind == VerbKind.VERB_KIND_MUTATION && options != null;
     }
 
     private static @Nullable FieldDescriptor fieldOf(Descriptors.Descriptor message, Descriptors.Descriptor type) {
@@ -98,13 +127,16 @@ public record MethodTraits(
         return level == ReadLevel.READ_LEVEL_UNSPECIFIED || level == ReadLevel.READ_LEVEL_LINEARIZABLE;
     }
 
-    /** Whether an attempt that may have been applied may be repeated: safe verbs, and mutations by their request id. */
+    /**
+     * Whether an attempt that may have been applied may be repeated: safe verbs, keep-alives, and mutations by their
+     * request id.
+     */
     boolean repeatable() {
-        return safe || (kind == VerbKind.VERB_KIND_MUTATION && options != null);
+        return safe || hedging != Hedging.NEVER || hasRequestId(kind, options);
     }
 
     /** The same verb, asked elsewhere. */
     public MethodTraits at(Reach other) {
-        return new MethodTraits(kind, safe, other, options, read, info);
+        return new MethodTraits(kind, safe, hedging, other, options, read, info);
     }
 }

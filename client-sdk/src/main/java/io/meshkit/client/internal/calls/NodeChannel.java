@@ -14,32 +14,27 @@ import io.meshkit.client.internal.threads.Scheduler;
 import io.omnirelay.transport.TlsSource;
 import io.omnirelay.transport.client.SharedTls;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** One node with its channels and what the last attempts said about it. Thread-safe. */
 public final class NodeChannel {
-    /** How long an unreachable node is passed over while others are left. */
-    private static final long AVOID_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final NodeChannels channels;
     private final TransportCounts counts;
     private final NodeTransport transport;
     private final NodeBackoff backoff;
-    private final LongSupplier nanoTime;
-    private volatile long avoidUntilNanos;
-    private volatile boolean avoided;
+    private final NodeHealth health;
 
     NodeChannel(NodeChannels channels, TransportCounts counts, NodeTransport transport, CallContext context) {
         this.channels = channels;
         this.counts = counts;
         this.transport = transport;
-        this.nanoTime = context::nanoTime;
+        this.health =
+                new NodeHealth(context, then -> probe(context.retryPolicy().attemptTimeout(), then));
         this.backoff = new NodeBackoff(
-                nanoTime,
+                context::nanoTime,
                 round -> Backoff.nanos(context.retryPolicy(), round),
                 context::later,
                 () -> context.permits().serve(this));
@@ -183,8 +178,14 @@ public final class NodeChannel {
     }
 
     void failed(long attempt, Route route, Failure failure) {
-        avoidUntilNanos = nanoTime.getAsLong() + AVOID_NANOS;
-        avoided = true;
+        if (failure.fromNode()) {
+            answered(route);
+            if (failure.isAboutQuorum()) {
+                health.failed(NodeHealth.Status.SUSPECT);
+            }
+            return;
+        }
+        health.failed(failure.connected() ? NodeHealth.Status.SUSPECT : NodeHealth.Status.SILENT);
         transport.failed(route, failure.connected());
         if (failure.connected()) {
             backoff.connected(attempt);
@@ -195,7 +196,7 @@ public final class NodeChannel {
     }
 
     void answered(Route route) {
-        avoided = false;
+        health.answered();
         transport.answered(route);
         backoff.reached();
     }
@@ -204,8 +205,19 @@ public final class NodeChannel {
         backoff.left(attempt);
     }
 
-    boolean isAvoided() {
-        return avoided && avoidUntilNanos - nanoTime.getAsLong() > 0;
+    NodeHealth health() {
+        return health;
+    }
+
+    private void probe(Duration within, Consumer<NodeHealth.Probed> then) {
+        chooseAside(route -> HealthProbe.send(route.withoutSession(), within, (result, status) -> {
+            then.accept(result);
+            if (result.status() == NodeHealth.Status.SILENT) {
+                failedAside(route, Failures.of(status, null, this));
+            } else {
+                backoff.reached();
+            }
+        }));
     }
 
     public TransportStats.Node stats() {

@@ -1,6 +1,8 @@
 package io.meshkit.client.internal.calls;
 
+import io.meshkit.client.internal.calls.NodeHealth.Status;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -60,21 +62,56 @@ public final class NodeRouter {
      * @param tried nodes that failed since the last pause
      */
     private @Nullable AttemptPermit pick(boolean prefersLeader, Set<NodeChannel> tried) {
-        NodeChannel leading = leader;
-        if (prefersLeader && leading != null && !tried.contains(leading) && !leading.isAvoided()) {
+        NodeChannel leading = prefersLeader ? leader() : null;
+        if (leading != null && !tried.contains(leading)) {
             AttemptPermit permit = leading.enter();
             if (permit != null) {
                 return permit;
             }
         }
-        List<NodeChannel> left = new ArrayList<>(nodes);
-        left.removeAll(tried);
-        if (left.isEmpty()) {
-            return null;
+        List<Candidate> left = candidates(tried);
+        Collections.rotate(left, next.getAndIncrement());
+        left.sort(Comparator.comparing(Candidate::status));
+        for (Candidate candidate : left) {
+            AttemptPermit permit = candidate.node().enter();
+            if (permit != null) {
+                return permit;
+            }
         }
-        int first = Math.floorMod(next.getAndIncrement(), left.size());
-        AttemptPermit permit = enter(left, first, false);
-        return permit == null ? enter(left, first, true) : permit;
+        return null;
+    }
+
+    private record Candidate(NodeChannel node, Status status) {}
+
+    /** The nodes that are left to try. Silent ones count only if no other node can be asked. */
+    private List<Candidate> candidates(Set<NodeChannel> tried) {
+        List<Candidate> left = new ArrayList<>();
+        boolean anyAnswers = false;
+        for (NodeChannel node : nodes) {
+            Status status = node.health().status();
+            anyAnswers |= status != Status.SILENT && node.isOpen();
+            if (!tried.contains(node)) {
+                left.add(new Candidate(node, status));
+            }
+        }
+        if (anyAnswers) {
+            left.removeIf(candidate -> candidate.status() == Status.SILENT);
+        }
+        return left;
+    }
+
+    private static boolean isServing(NodeChannel node) {
+        return node.health().status() == Status.SERVING;
+    }
+
+    /** Whether a node other than these is in rotation. */
+    boolean hasServingBesides(Set<NodeChannel> excluded) {
+        return nodes.stream().anyMatch(node -> !excluded.contains(node) && isServing(node));
+    }
+
+    /** Whether another node has just shown that it serves. If none has, they are probed, and the caller can ask again. */
+    public boolean hasConfirmedBesides(NodeChannel excluded) {
+        return nodes.stream().anyMatch(node -> node != excluded && node.health().isConfirmed());
     }
 
     /** As {@link #pick}; when none is left, the next round begins. */
@@ -87,22 +124,10 @@ public final class NodeRouter {
         return permit;
     }
 
-    private static @Nullable AttemptPermit enter(List<NodeChannel> candidates, int first, boolean avoided) {
-        for (int i = 0; i < candidates.size(); i++) {
-            NodeChannel candidate = candidates.get((first + i) % candidates.size());
-            if (candidate.isAvoided() == avoided) {
-                AttemptPermit permit = candidate.enter();
-                if (permit != null) {
-                    return permit;
-                }
-            }
-        }
-        return null;
-    }
-
     /** Whether no node is left to try before a pause: tried, or away. */
     public boolean isRoundOver(Set<NodeChannel> tried) {
-        return nodes.stream().allMatch(node -> tried.contains(node) || !node.isOpen());
+        return candidates(tried).stream()
+                .noneMatch(candidate -> candidate.node().isOpen());
     }
 
     /** Whether nobody may be tried at this moment. @param only the one node that counts; null: all */
@@ -119,8 +144,10 @@ public final class NodeRouter {
                 : only;
     }
 
+    /** The node that is believed to lead; null if none is, or if that one is out of rotation. */
     public @Nullable NodeChannel leader() {
-        return leader;
+        NodeChannel leading = leader;
+        return leading != null && isServing(leading) ? leading : null;
     }
 
     /** Takes a hint; a node outside the endpoints tells nothing that could be used. */

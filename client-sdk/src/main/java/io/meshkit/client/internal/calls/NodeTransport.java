@@ -4,6 +4,7 @@ import io.grpc.Channel;
 import io.meshkit.client.DowngradeEvent;
 import io.meshkit.client.TransportKind;
 import io.meshkit.client.TransportStats;
+import io.omnirelay.transport.client.session.SessionChannel;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -15,7 +16,12 @@ public interface NodeTransport {
      * @param downgrade why it is not the preferred transport; null if it is
      */
     record Route(
-            TransportKind kind, Channel channel, @Nullable DowngradeEvent downgrade) {}
+            TransportKind kind, Channel channel, @Nullable DowngradeEvent downgrade) {
+        /** For calls that sessions do not carry. */
+        Channel withoutSession() {
+            return channel instanceof SessionChannel session ? session.plain() : channel;
+        }
+    }
 
     /**
      * Finds the route of an attempt, before anything of it is sent: an attempt is never moved from one to another.

@@ -12,12 +12,11 @@ import io.meshkit.client.ResponseInfo;
 import io.meshkit.client.internal.calls.AttemptPermit;
 import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.client.internal.calls.Failures.Failure;
+import io.meshkit.client.internal.calls.InFlight;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.v1.WatchResponse;
-import io.meshkit.v1.WatchShardsRequest;
 import io.omnirelay.transport.DowngradeHeader;
-import io.omnirelay.transport.Heartbeat;
 import io.omnirelay.transport.NegotiatedTransport;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -25,6 +24,7 @@ import java.util.Deque;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,19 +32,18 @@ import org.jspecify.annotations.Nullable;
  * synced, when messages are small, for a few ahead: what a slow taker has not asked for waits in the transport's
  * window, then in the server, which holds a place and no messages.
  */
-final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResponse> {
+final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResponse> implements InFlight {
     private static final Metadata.Key<String> TRANSPORT =
             Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> DOWNGRADE =
             Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
-
-    private static final Duration OWNER_HEARTBEAT = Duration.ofMillis(400);
 
     /** What has arrived: a message, or the end. */
     record Arrival(
             @Nullable WatchResponse message, @Nullable Failure failure) {}
 
     private final AttemptPermit permit;
+    private final Consumer<WatchStream<Q>> atUnhealthyNode;
     private final ReadAhead readAhead = new ReadAhead();
     private final long startNanos = System.nanoTime();
     private final BlockingQueue<Arrival> arrived = new LinkedBlockingQueue<>();
@@ -56,18 +55,21 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
     private @Nullable ClientCall<Q, WatchResponse> call;
     private boolean cancelled;
 
-    WatchStream(AttemptPermit permit) {
+    /** @param atUnhealthyNode is called repeatedly while the node is unhealthy, and must not block */
+    WatchStream(AttemptPermit permit, Consumer<WatchStream<Q>> atUnhealthyNode) {
         this.permit = permit;
+        this.atUnhealthyNode = atUnhealthyNode;
     }
 
     /** Connects, and sends the request as soon as there is a connection. */
     void start(MethodDescriptor<Q, WatchResponse> method, Q request, Metadata headers) {
-        permit.choose(chosen -> send(chosen, method, request, headers));
+        permit.choose(this, chosen -> send(chosen, method, request, headers));
     }
 
     private synchronized void send(
             Route chosen, MethodDescriptor<Q, WatchResponse> method, Q request, Metadata headers) {
         if (cancelled) {
+            permit.end();
             return;
         }
         route = chosen;
@@ -76,7 +78,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
             headers.put(DOWNGRADE, downgrade.reason().label());
         }
         try {
-            ClientCall<Q, WatchResponse> made = chosen.channel().newCall(method, options(request));
+            ClientCall<Q, WatchResponse> made = chosen.channel().newCall(method, CallOptions.DEFAULT);
             call = made;
             made.start(this, headers);
             made.request(ReadAhead.FIRST);
@@ -87,14 +89,16 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
         }
     }
 
-    /**
-     * While an owner's watch waits at a node that was killed, nobody works on the shards that it is given. Other watches are
-     * too many to have a heartbeat each.
-     */
-    static CallOptions options(Message request) {
-        boolean ofOwner = request instanceof WatchShardsRequest shards
-                && !shards.getOwnerNodeId().isEmpty();
-        return ofOwner ? CallOptions.DEFAULT.withOption(Heartbeat.INTERVAL, OWNER_HEARTBEAT) : CallOptions.DEFAULT;
+    @Override
+    public void check(boolean unhealthy) {
+        if (unhealthy) {
+            atUnhealthyNode.accept(this);
+        }
+    }
+
+    @Override
+    public boolean isStream() {
+        return true;
     }
 
     /** Waits for the next message, or the end. @return null if the time was over first */
@@ -152,7 +156,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
         }
     }
 
-    /** The node could not be reached, or fell silent. */
+    /** As {@link AttemptPermit#failed}. */
     synchronized void failed(Failure failure) {
         if (route != null) {
             permit.failed(route, failure);
@@ -186,6 +190,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
 
     @Override
     public void onMessage(WatchResponse message) {
+        permit.heard();
         arrived.add(new Arrival(message, null));
     }
 

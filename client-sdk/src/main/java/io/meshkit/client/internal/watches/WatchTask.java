@@ -186,11 +186,11 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
                 return stranded;
             }
             attempts++;
-            WatchStream<Q> connection = new WatchStream<>(permit);
+            WatchStream<Q> connection = new WatchStream<>(permit, this::leave);
             Failure met = connect(connection) ? deliver(connection) : credentialMissing;
             boolean over = closed || (met == null && options.getUntilSynced() && course.isSynced());
             Failure failure = met == null ? endedEarly(permit.node()) : met;
-            if (!over && !failure.fromNode() && !itinerary.isAstray()) {
+            if (!over && failure != credentialMissing && !itinerary.isAstray()) {
                 connection.failed(failure);
             }
             connection.cancel();
@@ -229,6 +229,15 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
             stream.interrupt(local(ErrorCode.NO_QUORUM, "the client has moved to another region", ""));
         }
         return false;
+    }
+
+    /** Leaves an unhealthy node, but only for one that is known to be better: the client itself may be the slow one. */
+    private void leave(WatchStream<Q> connection) {
+        NodeChannel node = connection.node();
+        if (itinerary.node() == null && itinerary.router().hasConfirmedBesides(node)) {
+            connection.interrupt(
+                    local(ErrorCode.NO_QUORUM, "node " + node.endpoint() + " does not answer or cannot serve", ""));
+        }
     }
 
     /** False if there is no credential to connect with; {@link #credentialMissing} says why. */

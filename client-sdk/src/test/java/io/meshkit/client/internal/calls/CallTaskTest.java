@@ -83,7 +83,7 @@ class CallTaskTest {
     }
 
     @Test
-    void oneNodeIsAway_othersAnswerAtOnceAndItIsTriedNowAndThen() {
+    void oneNodeIsAway_othersAnswerAtOnceAndItIsProbedNowAndThen() {
         FakeCalls calls = new FakeCalls("a", "b");
         away(calls, true, "a");
         for (int i = 0; i < 1_000; i++) {
@@ -91,7 +91,8 @@ class CallTaskTest {
             calls.time.pass(Duration.ofMillis(10));
             assertThat(future).isCompleted();
         }
-        assertThat(calls.dialer("a").attempts).isBetween(3, 25);
+        assertThat(calls.dialer("a").attempts).isOne();
+        assertThat(calls.dialer("a").probes).isBetween(3, 25);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.meshkit.client.internal.calls;
 
+import com.google.protobuf.Int32Value;
 import com.google.protobuf.Message;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -16,6 +17,7 @@ import io.meshkit.client.TransportStats;
 import io.meshkit.client.internal.threads.FakeTime;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.SharedTls;
+import io.omnirelay.transport.grpc.wire.HealthChecks;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -33,6 +35,7 @@ final class FakeCalls implements CallContext {
             new RetryPolicy(Duration.ofMillis(20), Duration.ofSeconds(1), Duration.ofSeconds(5));
     private final PermitQueue permits = new PermitQueue();
     private final Map<String, Dialer> dialers = new HashMap<>();
+    private final Latency latency = new Latency();
     private final Regions regions;
     private final RegionScout scout = new RegionScout(this);
 
@@ -72,6 +75,11 @@ final class FakeCalls implements CallContext {
     }
 
     @Override
+    public Latency latency() {
+        return latency;
+    }
+
+    @Override
     public long nanoTime() {
         return time.nanoTime();
     }
@@ -105,6 +113,14 @@ final class FakeCalls implements CallContext {
     /** One node: away, it refuses connections after a while; there, it answers with what the test gives. */
     final class Dialer extends ManagedChannel implements NodeTransport {
         int attempts;
+        int probes;
+        int cancellations;
+        /** Answers probes, but no calls. */
+        boolean stuck;
+
+        boolean notServing;
+        Duration answersAfter = Duration.ZERO;
+        Duration probeInterval = Duration.ZERO;
         boolean away;
         /** Neither refuses nor answers. */
         boolean silent;
@@ -126,13 +142,19 @@ final class FakeCalls implements CallContext {
 
         @Override
         public <Q, R> ClientCall<Q, R> newCall(MethodDescriptor<Q, R> method, CallOptions options) {
+            boolean isProbe = method.equals(HealthProbe.CHECK);
             return new ClientCall<>() {
+                private boolean closed;
                 private Listener<R> listener;
 
                 @Override
                 public void start(Listener<R> responses, Metadata headers) {
                     listener = responses;
-                    attempts++;
+                    if (isProbe) {
+                        probes++;
+                    } else {
+                        attempts++;
+                    }
                 }
 
                 @Override
@@ -140,24 +162,42 @@ final class FakeCalls implements CallContext {
 
                 @Override
                 public void cancel(@Nullable String message, @Nullable Throwable cause) {
-                    listener.onClose(Status.CANCELLED, new Metadata());
+                    cancellations++;
+                    close(Status.CANCELLED);
                 }
 
                 @Override
                 public void halfClose() {
                     if (away) {
+                        Status refused = Status.UNAVAILABLE.withCause(new ConnectException("refused"));
+                        time.later(() -> close(refused), refusesAfter.toNanos());
+                    } else if (isProbe && silent) {
                         time.later(
-                                () -> listener.onClose(
-                                        Status.UNAVAILABLE.withCause(new ConnectException("refused")), new Metadata()),
-                                refusesAfter.toNanos());
-                    } else if (!silent) {
-                        time.later(
-                                () -> {
-                                    listener.onReady();
-                                    listener.onMessage(answer(method));
-                                    listener.onClose(Status.OK, new Metadata());
-                                },
-                                0);
+                                () -> close(Status.DEADLINE_EXCEEDED),
+                                policy.attemptTimeout().toNanos());
+                    } else if (isProbe || !(silent || stuck)) {
+                        time.later(this::respond, isProbe ? 0 : answersAfter.toNanos());
+                    }
+                }
+
+                @SuppressWarnings("unchecked") // The answer to a probe has this type.
+                private void respond() {
+                    if (closed) {
+                        return;
+                    }
+                    Metadata headers = new Metadata();
+                    HealthChecks.putInterval(headers, probeInterval);
+                    listener.onReady();
+                    listener.onHeaders(headers);
+                    listener.onMessage(
+                            isProbe && notServing ? (R) Int32Value.of(HealthProbe.NOT_SERVING) : answer(method));
+                    close(Status.OK);
+                }
+
+                private void close(Status status) {
+                    if (!closed) {
+                        closed = true;
+                        listener.onClose(status, new Metadata());
                     }
                 }
 

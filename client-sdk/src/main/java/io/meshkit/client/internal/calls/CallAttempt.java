@@ -1,0 +1,183 @@
+package io.meshkit.client.internal.calls;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.meshkit.client.DowngradeEvent;
+import io.meshkit.client.Negotiated;
+import io.meshkit.client.internal.calls.Failures.Failure;
+import io.meshkit.client.internal.calls.NodeTransport.Route;
+import io.omnirelay.transport.DowngradeHeader;
+import io.omnirelay.transport.NegotiatedTransport;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/** One attempt of a unary call at one node. It reports its outcome to the node's health and to its call. Thread-safe. */
+final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
+    private static final Metadata.Key<String> TRANSPORT =
+            Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> DOWNGRADE =
+            Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
+
+    /** The call that makes the attempt. */
+    interface Owner<R> {
+        /** Called when the attempt has its route, and has to be sent or cancelled. */
+        void routed(CallAttempt<R> attempt, Route route);
+
+        void succeeded(CallAttempt<R> attempt, R response);
+
+        void failed(CallAttempt<R> attempt, Failure failure);
+
+        /** As {@link InFlight#check}. */
+        void check(CallAttempt<R> attempt, boolean unhealthy);
+    }
+
+    private final AttemptPermit permit;
+    private final Owner<R> owner;
+    private final long startNanos;
+    private final AtomicBoolean unsent = new AtomicBoolean(true);
+    private final AtomicBoolean awaited = new AtomicBoolean(true);
+    private volatile @Nullable Route route;
+    private volatile @Nullable ClientCall<?, R> call;
+    private volatile boolean cancelled;
+    private volatile String encoding = NegotiatedTransport.Encoding.PROTOBUF.label();
+    private @Nullable R response;
+
+    CallAttempt(AttemptPermit permit, Owner<R> owner, long startNanos) {
+        this.permit = permit;
+        this.owner = owner;
+        this.startNanos = startNanos;
+    }
+
+    NodeChannel node() {
+        return permit.node();
+    }
+
+    long startNanos() {
+        return startNanos;
+    }
+
+    /** How the attempt travels; null while it has no route. */
+    @Nullable
+    Negotiated negotiated() {
+        Route chosen = route;
+        return chosen == null ? null : new Negotiated(chosen.kind(), encoding, chosen.downgrade());
+    }
+
+    /** Finds the route. @return false if the attempt has to wait for it */
+    boolean start() {
+        permit.choose(this, chosen -> {
+            if (unsent.getAndSet(false)) {
+                route = chosen;
+                owner.routed(this, chosen);
+            }
+        });
+        if (cancelled) {
+            permit.end();
+        }
+        return !unsent.get();
+    }
+
+    /** From here on the attempt may have been applied. */
+    <Q> void send(Route chosen, MethodDescriptor<Q, R> method, Q request, Metadata headers, long withinNanos) {
+        DowngradeEvent downgrade = chosen.downgrade();
+        if (downgrade != null) {
+            headers.put(DOWNGRADE, downgrade.reason().label());
+        }
+        ClientCall<Q, R> made = chosen.channel()
+                .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(withinNanos, TimeUnit.NANOSECONDS));
+        made.start(this, headers);
+        made.request(2);
+        made.sendMessage(request);
+        made.halfClose();
+        // Only now: a call that another thread has cancelled cannot be sent.
+        call = made;
+        if (cancelled) {
+            cancel();
+        }
+    }
+
+    /** Ends the attempt if it is still waiting for its route. @return whether it was, so that nothing was sent */
+    boolean withdraw() {
+        boolean withdrawn = unsent.getAndSet(false);
+        if (withdrawn) {
+            permit.end();
+        }
+        return withdrawn;
+    }
+
+    /** True for exactly one caller, which then decides how the call continues. */
+    boolean takeOver() {
+        return awaited.getAndSet(false);
+    }
+
+    /** If the attempt has been sent, its call is notified of a failure. */
+    void cancel() {
+        cancelled = true;
+        unsent.set(false);
+        ClientCall<?, R> made = call;
+        if (made != null) {
+            made.cancel("the client does not need the answer any more", null);
+        }
+        permit.end();
+    }
+
+    @Override
+    public void check(boolean unhealthy) {
+        owner.check(this, unhealthy);
+    }
+
+    @Override
+    public boolean isStream() {
+        return false;
+    }
+
+    /** The first time, there is a stream on a connection. */
+    @Override
+    public void onReady() {
+        permit.connected();
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+        String named = headers.get(TRANSPORT);
+        if (named != null) {
+            encoding = named.substring(named.indexOf(';') + 1);
+        }
+    }
+
+    @Override
+    public void onMessage(R message) {
+        response = message;
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        call = null;
+        try {
+            ended(Objects.requireNonNull(route), status, trailers);
+        } finally {
+            permit.end();
+        }
+    }
+
+    private void ended(Route chosen, Status status, Metadata trailers) {
+        R answer = response;
+        if (status.isOk() && answer != null) {
+            permit.answered(chosen);
+            owner.succeeded(this, answer);
+            return;
+        }
+        Failure failure = status.isOk()
+                ? Failures.of(Status.INTERNAL.withDescription("no message in the answer"), null, node())
+                : Failures.of(status, trailers, node());
+        if (!cancelled) {
+            permit.failed(chosen, failure);
+        }
+        owner.failed(this, failure);
+    }
+}

@@ -1,0 +1,74 @@
+package io.meshkit.client.internal.calls;
+
+import com.google.protobuf.Int32Value;
+import com.google.protobuf.StringValue;
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import io.meshkit.client.internal.calls.NodeHealth.Probed;
+import io.omnirelay.transport.grpc.wire.HealthChecks;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/** One {@code grpc.health.v1.Health/Check} of a node. It needs no credential, and observers do not see it. */
+final class HealthProbe extends ClientCall.Listener<Int32Value> {
+    /** The wrapper types have the wire format of the health messages, whose classes the SDK does not depend on. */
+    static final MethodDescriptor<StringValue, Int32Value> CHECK = MethodDescriptor.newBuilder(
+                    ProtoUtils.marshaller(StringValue.getDefaultInstance()),
+                    ProtoUtils.marshaller(Int32Value.getDefaultInstance()))
+            .setType(MethodDescriptor.MethodType.UNARY)
+            .setFullMethodName("grpc.health.v1.Health/Check")
+            .build();
+
+    static final int NOT_SERVING = 2;
+
+    private final BiConsumer<Probed, Status> then;
+    private boolean serving = true;
+    private long intervalNanos;
+
+    private HealthProbe(BiConsumer<Probed, Status> then) {
+        this.then = then;
+    }
+
+    /** @param then gets the result, and the status with which the call ended */
+    static void send(Channel channel, Duration within, BiConsumer<Probed, Status> then) {
+        HealthProbe probe = new HealthProbe(then);
+        try {
+            ClientCall<StringValue, Int32Value> call = channel.newCall(
+                    CHECK, CallOptions.DEFAULT.withDeadlineAfter(within.toNanos(), TimeUnit.NANOSECONDS));
+            call.start(probe, new Metadata());
+            call.request(2);
+            call.sendMessage(StringValue.of(HealthChecks.SERVICE));
+            call.halfClose();
+        } catch (RuntimeException e) {
+            probe.onClose(Status.UNAVAILABLE.withCause(e), new Metadata());
+        }
+    }
+
+    @Override
+    public void onHeaders(Metadata headers) {
+        intervalNanos = HealthChecks.interval(headers).toNanos();
+    }
+
+    @Override
+    public void onMessage(Int32Value answer) {
+        serving = answer.getValue() != NOT_SERVING;
+    }
+
+    @Override
+    public void onClose(Status status, Metadata trailers) {
+        NodeHealth.Status shown = switch (status.getCode()) {
+            case OK -> serving ? NodeHealth.Status.SERVING : NodeHealth.Status.NOT_SERVING;
+            // A refusal is an answer too. Nodes of earlier releases do not know the service.
+            case NOT_FOUND, UNIMPLEMENTED, RESOURCE_EXHAUSTED, UNAUTHENTICATED, PERMISSION_DENIED ->
+                NodeHealth.Status.SERVING;
+            default -> NodeHealth.Status.SILENT;
+        };
+        then.accept(new Probed(shown, intervalNanos), status);
+    }
+}
