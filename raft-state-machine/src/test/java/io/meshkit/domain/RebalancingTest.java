@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.records.PeerKind;
 import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.CancelRebalancePlanRequest;
@@ -124,11 +125,51 @@ class RebalancingTest {
         fleet.settleFor(5 * WHILE);
         assertThat(fleet.owned().get("e")).isBetween(19, 20);
         assertThat(plans()).allMatch(plan -> plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_COMPLETED);
-        // 10 % each.
-        assertThat(plans()).allMatch(plan -> plan.getMovesCount() <= 10);
         assertThat(plans().stream().mapToInt(RebalancePlan::getMovesCount).sum())
                 .isLessThanOrEqualTo(20);
         assertThat(plans().getFirst().getMoves(0).getReason()).contains("more than its share");
+    }
+
+    @Test
+    void workersThatStartOneAfterAnotherHaveTheirPartWithinSeconds() {
+        fleet.shards(64).start("a").settleFor(3_000);
+        for (String worker : List.of("b", "c", "d")) {
+            registry.nowMs += 1;
+            fleet.start(worker).settleFor(3_000);
+        }
+        assertThat(fleet.owned()).containsOnlyKeys("a", "b", "c", "d");
+        assertThat(fleet.owned().values()).allMatch(count -> count >= 14 && count <= 18);
+    }
+
+    @Test
+    void policyThatSetsThePaceAndTheSizeOfPlansAlsoHoldsForNewWorkers() {
+        policy(RebalancePolicy.newBuilder().setCooldown(Times.duration(30_000)).setPlanPercentMax(10));
+        fleet.shards(100).start("a", "b", "c", "d").settleFor(WHILE);
+        fleet.start("e").settleFor(5_000);
+        assertThat(plans()).isEmpty();
+
+        fleet.settleFor(5 * WHILE);
+        assertThat(fleet.owned().get("e")).isBetween(19, 20);
+        assertThat(plans()).allMatch(plan -> plan.getMovesCount() <= 10);
+    }
+
+    @Test
+    void upsertWithoutAnOwnerLeavesAShardWithItsWorker() {
+        fleet.shards(4).start("a", "b").settleFor(WHILE);
+        Shard before = fleet.all().getFirst();
+        Shard declared = Shard.newBuilder()
+                .setNamespace(ShardFleet.NS)
+                .setShardId(before.getShardId())
+                .build();
+
+        registry.mutate(Make.upsert(declared));
+        assertThat(fleet.shard(before.getShardId())).isEqualTo(before);
+
+        registry.mutate(Make.upsert(declared.toBuilder().setCapacityHint(2).build()));
+        Shard after = fleet.shard(before.getShardId());
+        assertThat(after.getCapacityHint()).isEqualTo(2);
+        assertThat(after.getOwnerNodeId()).isEqualTo(before.getOwnerNodeId());
+        assertThat(after.getOwnerEpoch()).isEqualTo(before.getOwnerEpoch());
     }
 
     @Test

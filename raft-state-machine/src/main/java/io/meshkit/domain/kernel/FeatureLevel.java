@@ -31,6 +31,8 @@ public final class FeatureLevel {
      * waits for the backup's leases, does not undo revocations, and is allowed on a primary region.
      */
     public static final int RECOVERY = 3;
+    /** An upsert that names no owner leaves a shard with its worker. */
+    public static final int UPSERT_KEEPS_WORKER = 3;
 
     /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
     public static final int NEWEST = 3;

@@ -30,6 +30,15 @@ record PolicyDefaults(RebalancePolicy policy, boolean isMissing) {
         return or(policy.getTolerancePercent(), 10) / 100.0;
     }
 
+    /** Whether the policy itself says how long plans wait. */
+    boolean setsPace() {
+        return policy.hasSettleTime() || policy.hasCooldown();
+    }
+
+    boolean setsPlanSize() {
+        return policy.getPlanPercentMax() != 0;
+    }
+
     long settleMs() {
         return ms(policy.hasSettleTime(), policy.getSettleTime(), 10_000);
     }

@@ -29,8 +29,10 @@ import java.util.List;
  * <p>Pure. Thread: one per instance.
  */
 public final class Rebalancing {
-    /** So long after a worker has registered, shards that nobody ever had wait for more workers. */
+    /** So long after a worker has registered, shards that nobody ever had, and a plan for it, wait for more workers. */
     private static final long GATHER_MS = 2_000;
+    /** A plan for a new worker may move this many shards, even if that is more than the default share. */
+    private static final int NEW_WORKER_MOVES = 64;
 
     private final StoreView view;
     private final Fleet fleet;
@@ -85,6 +87,9 @@ public final class Rebalancing {
         }
         long since = unevenMs == 0 ? nowMs : unevenMs;
         long from = Math.max(since + fleet.policy().settleMs(), cooledDownMs(plans));
+        if (hasNewWorker(plans) && !fleet.policy().setsPace()) {
+            from = Math.min(from, fleet.newestWorkerMs() + GATHER_MS);
+        }
         from = Math.max(from, Windows.nextOpenMs(fleet.policy().policy().getWindowsList(), nowMs));
         if (from > nowMs) {
             return new Next(List.of(), status, since, Math.min(lookAtMs, from));
@@ -106,6 +111,15 @@ public final class Rebalancing {
                         nowMs);
     }
 
+    /** Whether a worker has registered lately, and after the last plan was made. Its lack of shards will not pass. */
+    private boolean hasNewWorker(List<RebalancePlan> plans) {
+        return fleet.owners().areWorkers()
+                && nowMs - fleet.newestWorkerMs()
+                        <= fleet.policy().settleMs() + fleet.policy().cooldownMs()
+                && (plans.isEmpty()
+                        || fleet.newestWorkerMs() > Times.unixMs(plans.getLast().getCreatedAt()));
+    }
+
     private long cooledDownMs(List<RebalancePlan> plans) {
         return plans.stream()
                 .filter(RebalancePlan::hasEndedAt)
@@ -117,7 +131,8 @@ public final class Rebalancing {
 
     private RebalanceProposal found(Balancer balancer, List<RebalancePlan> plans) {
         long budget = fleet.policy().movesPerHourMax() - Plans.startedWithinHour(plans, nowMs);
-        int movesMax = (int) Math.min(planMovesMax(fleet), Math.max(0, budget));
+        int atLeast = hasNewWorker(plans) && !fleet.policy().setsPlanSize() ? NEW_WORKER_MOVES : 1;
+        int movesMax = (int) Math.min(Math.max(planMovesMax(fleet), atLeast), Math.max(0, budget));
         List<RebalanceMove> moves = balancer.balance(movesMax);
         return RebalanceProposal.newBuilder()
                 .addAllMoves(moves)

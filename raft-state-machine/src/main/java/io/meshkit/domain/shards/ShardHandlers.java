@@ -13,6 +13,7 @@ import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.ownership.Holds;
+import io.meshkit.domain.ownership.Owners;
 import io.meshkit.domain.placement.PlacementStrategies;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.v1.AssignShardRequest;
@@ -106,7 +107,7 @@ public final class ShardHandlers {
     }
 
     private static Decision<Shard> upsert(CommandContext context, UpsertShardRequest request, @Nullable Shard current) {
-        Shard asked = request.getShard();
+        Shard asked = withWorkerKept(context, request.getShard(), current);
         long epoch = current == null
                 ? ShardKind.lastOwnerEpoch(context, asked.getNamespace(), asked.getShardId())
                 : current.getOwnerEpoch();
@@ -138,6 +139,18 @@ public final class ShardHandlers {
             shard.setStatus(current == null ? ShardStatus.SHARD_STATUS_ACTIVE : current.getStatus());
         }
         return Decision.put(shard.build());
+    }
+
+    /** The registry chooses among workers, so whoever upserts their shard without an owner does not mean to move it. */
+    private static Shard withWorkerKept(CommandContext context, Shard asked, @Nullable Shard current) {
+        if (current == null
+                || current.getOwnerNodeId().isEmpty()
+                || !asked.getOwnerNodeId().isEmpty()
+                || context.featureLevel() < FeatureLevel.UPSERT_KEEPS_WORKER
+                || !new Owners(context.view(), asked.getNamespace()).areWorkers()) {
+            return asked;
+        }
+        return asked.toBuilder().setOwnerNodeId(current.getOwnerNodeId()).build();
     }
 
     private static Decision<Shard> assign(CommandContext context, AssignShardRequest request, Shard current) {
