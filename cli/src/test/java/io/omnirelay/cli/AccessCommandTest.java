@@ -13,6 +13,7 @@ import io.meshkit.v1.Binding;
 import io.meshkit.v1.BindingMutationResponse;
 import io.meshkit.v1.CanIRequest;
 import io.meshkit.v1.CanIResponse;
+import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.HeldRight;
 import io.meshkit.v1.IssueTokenRequest;
@@ -35,6 +36,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -371,7 +373,32 @@ class AccessCommandTest {
     }
 
     @Test
+    void grant_toAnApplication_refusesWrongOptionsAndAnEarlierFeatureLevel() {
+        registry.on(
+                "GetQuorumStatus",
+                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(2).build());
+        Map.of(
+                        "--as worker", "needs --namespace",
+                        "--as service", "needs --role",
+                        "--as service --role a --namespace n", "use --as worker --role",
+                        "--as worker --namespace n --cluster eu", "takes no --cluster",
+                        "--as reader --calls a", "are for --as service",
+                        "--as service --role a", "needs feature level 3")
+                .forEach((options, error) -> {
+                    var result = cli.run(
+                            ("mesh access grant a --context-out " + directory.resolve("a") + " " + options).split(" "));
+                    assertThat(result.exitCode()).as(options).isNotZero();
+                    assertThat(result.err()).contains(error);
+                });
+        assertThat(registry.requests("GrantAccess")).isEmpty();
+        assertThat(directory.resolve("a")).doesNotExist();
+    }
+
+    @Test
     void grant_writesWhatTheTeamConnectsBy_forItAlone() throws Exception {
+        registry.on(
+                "GetQuorumStatus",
+                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(2).build());
         registry.on("GrantAccess", q -> BindingMutationResponse.getDefaultInstance());
         registry.on(
                 "IssueToken",

@@ -24,6 +24,7 @@ final class EveryCommand {
             "mesh peers drain a --yes",
             "mesh clusters update c --priority 0 --ticket t",
             "mesh shards set-status n s paused",
+            "mesh shards create n --count 2",
             "mesh workers claim n a s=1 --lease 7",
             "mesh workers release n a s=2 --lease 7",
             "mesh shards rebalance approve n.1",

@@ -4,9 +4,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.client.internal.shards.OwnerContext;
-import io.meshkit.v1.Peer;
 import io.meshkit.v1.Shard;
-import io.meshkit.v1.WatchPeersRequest;
 import io.meshkit.v1.WatchShardsRequest;
 import java.time.Duration;
 import java.util.HashMap;
@@ -26,7 +24,7 @@ final class Ownership {
     private final MeshKitClient client;
     private final Set<ShardOwner> owners = new HashSet<>();
     private final Map<String, ShardRouter> routers = new HashMap<>();
-    private @Nullable Informer<Peer> peers;
+    private @Nullable RoutePeers peers;
     private boolean closed;
 
     Ownership(MeshKitClient client) {
@@ -37,7 +35,12 @@ final class Ownership {
     ShardOwner own(String namespace, ShardHandler handler, ShardOwnerOptions options) {
         requireOpen();
         ShardOwner owner = new ShardOwner(
-                new OfClient(), client.registrations().hold(options), namespace, handler, options, this::ended);
+                new OfClient(),
+                client.registrations().hold(namespace, options),
+                namespace,
+                handler,
+                options,
+                this::ended);
         synchronized (this) {
             requireOpen();
             owners.add(owner);
@@ -63,10 +66,12 @@ final class Ownership {
         if (known != null && !known.hasEnded()) {
             return known;
         }
-        if (peers == null || peers.failure().isPresent()) {
-            peers = Informer.peers(client, WatchPeersRequest.getDefaultInstance())
-                    .recordsMax(SHARDS_MAX)
-                    .start();
+        if (peers != null && peers.hasFailed()) {
+            peers.close();
+            peers = null;
+        }
+        if (peers == null) {
+            peers = new RoutePeers(client, SHARDS_MAX).start();
         }
         ShardRouter made = new ShardRouter(
                 namespace,

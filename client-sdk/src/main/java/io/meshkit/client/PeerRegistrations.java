@@ -50,13 +50,14 @@ final class PeerRegistrations {
     }
 
     /** The peer as which a shard owner works, registered if the application has not. */
-    synchronized PeerHold hold(ShardOwnerOptions options) {
+    synchronized PeerHold hold(String namespace, ShardOwnerOptions options) {
         String id = options.worker().getNodeId().isEmpty()
                 ? defaultId()
                 : options.worker().getNodeId();
         if (!running.containsKey(id)) {
-            Peer peer = options.peer().toBuilder().setId(id).build();
-            shared.put(id, new Shared(ServiceRegistration.start(client, peer, options.leaseTtl())));
+            Peer.Builder peer = options.peer().toBuilder().setId(id);
+            peer.getMetaBuilder().putLabels(ShardOwnerOptions.NAMESPACE_LABEL, namespace);
+            shared.put(id, new Shared(ServiceRegistration.start(client, peer.build(), options.leaseTtl())));
         }
         Shared ours = shared.get(id);
         if (ours != null) {
@@ -98,6 +99,12 @@ final class PeerRegistrations {
         public boolean isReplaced() {
             ServiceRegistration registration = find(id);
             return registration != null && registration.state() == ServiceRegistration.State.REPLACED;
+        }
+
+        @Override
+        public boolean isRefused() {
+            ServiceRegistration registration = find(id);
+            return registration != null && registration.state() == ServiceRegistration.State.REFUSED;
         }
 
         @Override

@@ -4,6 +4,7 @@ import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.calls.Backoff;
+import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerLease;
@@ -40,6 +41,9 @@ public final class ServiceRegistration implements AutoCloseable {
     private Peer peer;
     private State state = State.REGISTERING;
     private int failures;
+    /** The last try was refused because of the credential. */
+    private boolean denied;
+
     private @Nullable LeaseHandle lease;
     private final List<Runnable> waiting = new ArrayList<>();
 
@@ -50,7 +54,10 @@ public final class ServiceRegistration implements AutoCloseable {
         REGISTERED,
         /** Another process has registered under the id. */
         REPLACED,
-        /** The registry will never take it as it is. */
+        /**
+         * The registry refuses the description, or the credential. In the second case it is still tried again, because a
+         * credential can be renewed and rights can be granted.
+         */
         REFUSED,
         CLOSED
     }
@@ -113,7 +120,7 @@ public final class ServiceRegistration implements AutoCloseable {
     }
 
     public synchronized State state() {
-        return state;
+        return state == State.REGISTERING && denied ? State.REFUSED : state;
     }
 
     /** Waits until it is registered. @return false if the time was over first, or it never will be */
@@ -220,8 +227,10 @@ public final class ServiceRegistration implements AutoCloseable {
 
     /** Registers again, unless the lease was lost to another process. */
     private void recover(PeerLease own) {
-        if (state() != State.REGISTERING) {
-            return;
+        synchronized (this) {
+            if (state != State.REGISTERING) {
+                return;
+            }
         }
         try {
             Peer held = client.peers().get(peer.getId());
@@ -234,6 +243,7 @@ public final class ServiceRegistration implements AutoCloseable {
             }
         } catch (RegistryException e) {
             if (e.code() != ErrorCode.NOT_FOUND) {
+                note(e);
                 listener.failed(e, false);
                 again(() -> recover(own));
                 return;
@@ -255,10 +265,21 @@ public final class ServiceRegistration implements AutoCloseable {
         if (last && !become(State.REFUSED, null)) {
             return;
         }
-        LOG.warn("peer {} cannot be registered{}", peer.getId(), last ? "" : " now", why);
+        note(why);
         listener.failed(why, last);
         if (!last) {
             again(this::register);
+        }
+    }
+
+    /** Logs the failure, but a refused credential only once: that lasts until somebody acts. */
+    private synchronized void note(RegistryException why) {
+        boolean wasDenied = denied;
+        denied = Failures.isAboutCredential(why.code());
+        if (!denied) {
+            LOG.warn("peer {} cannot be registered{}", peerId, state == State.REFUSED ? "" : " now", why);
+        } else if (!wasDenied) {
+            LOG.error("peer {} is not registered, because its credential is refused: {}", peerId, why.getMessage());
         }
     }
 
@@ -279,6 +300,7 @@ public final class ServiceRegistration implements AutoCloseable {
             lease.close();
         }
         state = next;
+        denied = false;
         lease = taken;
         failures = next == State.REGISTERED ? 0 : failures;
         if (next == State.REGISTERED) {

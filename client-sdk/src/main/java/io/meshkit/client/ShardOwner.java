@@ -13,6 +13,7 @@ import io.meshkit.client.internal.shards.ShardSlots;
 import io.meshkit.client.internal.shards.Steps;
 import io.meshkit.client.internal.shards.SureCalls;
 import io.meshkit.client.internal.shards.WorkerLease;
+import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.OwnershipServiceGrpc;
 import io.meshkit.v1.PageRequest;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -60,7 +62,11 @@ public final class ShardOwner implements AutoCloseable {
     private final WorkerLease lease;
     private final Consumer<ShardOwner> ended;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private volatile State state = State.REGISTERING;
+    private final Executor listening;
+
+    private State state = State.REGISTERING;
+    /** As {@link #state}, but REFUSED while the credential or the peer is. */
+    private volatile State reported = State.REGISTERING;
     /** What it will be when its handlers have stopped. */
     private State last = State.CLOSED;
 
@@ -79,7 +85,10 @@ public final class ShardOwner implements AutoCloseable {
         CLOSING,
         /** Another process has registered under its node id; it has let go of its shards. */
         REPLACED,
-        /** The registry will never take it as it is: the log says why. */
+        /**
+         * The registry refuses its options, or its credential; the log says why. In the second case it is still tried
+         * again, because a credential can be renewed and rights can be granted.
+         */
         REFUSED,
         CLOSED
     }
@@ -100,6 +109,7 @@ public final class ShardOwner implements AutoCloseable {
                 .setNamespace(namespace)
                 .setNodeId(peer.peerId())
                 .build();
+        this.listening = new Callbacks(context.callbacks()).inOrder();
         this.steps = new Steps(context);
         this.threads = new HandlerThreads(context.callbacks(), context::later);
         SureCalls calls = new SureCalls(context, steps, options.leaseTtl());
@@ -136,7 +146,20 @@ public final class ShardOwner implements AutoCloseable {
     }
 
     public State state() {
-        return state;
+        return reported;
+    }
+
+    private void become(State next) {
+        state = next;
+        report();
+    }
+
+    private void report() {
+        State now = state == State.REGISTERING && (lease.isDenied() || peer.isRefused()) ? State.REFUSED : state;
+        if (now != reported) {
+            reported = now;
+            listening.execute(() -> options.stateListener().accept(now));
+        }
     }
 
     /** What it owns now, in order of id. */
@@ -157,7 +180,7 @@ public final class ShardOwner implements AutoCloseable {
         @Override
         public void resumed(long leaseId, Authority authority) {
             if (state == State.REGISTERING) {
-                state = State.WORKING;
+                become(State.WORKING);
             }
             slots.resume(leaseId, authority);
         }
@@ -166,7 +189,7 @@ public final class ShardOwner implements AutoCloseable {
         public void suspended(String reason) {
             LOG.warn("{} stops working on its shards: {}", lease, reason);
             if (state == State.WORKING) {
-                state = State.REGISTERING;
+                become(State.REGISTERING);
             }
             slots.suspend();
         }
@@ -198,6 +221,7 @@ public final class ShardOwner implements AutoCloseable {
         lease.look();
         feed.look();
         slots.look();
+        report();
         if (state == State.CLOSING) {
             lookWhetherHandedOver();
         } else if (peer.isReplaced()) {
@@ -219,7 +243,7 @@ public final class ShardOwner implements AutoCloseable {
     /** Lets go of everything, at once. */
     private void end(State becoming) {
         if (state != State.CLOSING) {
-            state = State.CLOSING;
+            become(State.CLOSING);
             last = becoming;
             closingNanos = context.nanoTime();
         }
@@ -240,7 +264,7 @@ public final class ShardOwner implements AutoCloseable {
         if (state == State.CLOSING || ending) {
             return;
         }
-        state = State.CLOSING;
+        become(State.CLOSING);
         closingNanos = context.nanoTime();
         slots.stopClaiming();
         if (slots.busy() == 0 || !lease.isHeld()) {
@@ -291,7 +315,7 @@ public final class ShardOwner implements AutoCloseable {
 
     private void finish() {
         peer.close();
-        state = last;
+        become(last);
         ended.accept(this);
         closed.countDown();
     }
@@ -305,7 +329,7 @@ public final class ShardOwner implements AutoCloseable {
                 lease.close();
                 threads.hurry();
                 slots.suspend();
-                state = State.CLOSED;
+                become(State.CLOSED);
                 closed.countDown();
             }
         });

@@ -5,34 +5,47 @@ import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Worker;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
 
 /** How a process owns shards. Immutable; each {@code with} method returns a changed copy. */
 public final class ShardOwnerOptions {
+    /** The label that names the namespace on a peer that a shard owner registers. Credentials are limited by it. */
+    public static final String NAMESPACE_LABEL = "meshkit.io/namespace";
+
     /** A node id of its own, a lease of 10 s, 30 s to hand over. */
     public static final ShardOwnerOptions DEFAULT = new ShardOwnerOptions(
             Worker.getDefaultInstance(),
             Peer.newBuilder().setRole("worker").build(),
             Duration.ofSeconds(10),
-            Duration.ofSeconds(30));
+            Duration.ofSeconds(30),
+            state -> {});
 
     private final Worker worker;
     private final Peer peer;
     private final Duration leaseTtl;
     private final Duration closeWithin;
+    private final Consumer<ShardOwner.State> stateListener;
 
-    private ShardOwnerOptions(Worker worker, Peer peer, Duration leaseTtl, Duration closeWithin) {
+    private ShardOwnerOptions(
+            Worker worker,
+            Peer peer,
+            Duration leaseTtl,
+            Duration closeWithin,
+            Consumer<ShardOwner.State> stateListener) {
         this.worker = worker;
         this.peer = peer;
         this.leaseTtl = leaseTtl;
         this.closeWithin = closeWithin;
+        this.stateListener = stateListener;
     }
 
     private ShardOwnerOptions with(Worker.Builder changed) {
-        return new ShardOwnerOptions(changed.build(), peer, leaseTtl, closeWithin);
+        return new ShardOwnerOptions(changed.build(), peer, leaseTtl, closeWithin, stateListener);
     }
 
     private ShardOwnerOptions with(Peer.Builder changed) {
-        return new ShardOwnerOptions(worker, changed.build(), leaseTtl, closeWithin);
+        return new ShardOwnerOptions(worker, changed.build(), leaseTtl, closeWithin, stateListener);
     }
 
     /**
@@ -49,7 +62,7 @@ public final class ShardOwnerOptions {
      * thirds of it have passed.
      */
     public ShardOwnerOptions withLeaseTtl(Duration leaseTtl) {
-        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin);
+        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin, stateListener);
     }
 
     /** Its share in relation to the others', 0.001 – 1000. Default: 1. */
@@ -72,7 +85,8 @@ public final class ShardOwnerOptions {
                         .setMeta(RecordMeta.newBuilder(peer.getMeta()).putLabels(key, value))
                         .build(),
                 leaseTtl,
-                closeWithin);
+                closeWithin,
+                stateListener);
     }
 
     /** Of the peer that it registers; there is none to register if the application has a {@link ServiceRegistration}. */
@@ -104,7 +118,16 @@ public final class ShardOwnerOptions {
         if (closeWithin.isZero() || closeWithin.isNegative()) {
             throw new IllegalArgumentException("closeWithin must be positive: " + closeWithin);
         }
-        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin);
+        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin, stateListener);
+    }
+
+    /** The listener gets each new {@link ShardOwner#state}, in order, on a thread where it may block. */
+    public ShardOwnerOptions withStateListener(Consumer<ShardOwner.State> listener) {
+        return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin, Objects.requireNonNull(listener));
+    }
+
+    Consumer<ShardOwner.State> stateListener() {
+        return stateListener;
     }
 
     /** Without a namespace. */

@@ -14,7 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Knows who works on the shards of one namespace, from a cache that follows the registry: {@link MeshKitClient#router}. It
@@ -25,14 +28,17 @@ import org.jspecify.annotations.Nullable;
  * about 1 µs with 1,000 shards, 0.1 ms with 100,000: at such numbers, name the shard. Thread-safe.
  */
 public final class ShardRouter implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ShardRouter.class);
+
     private final String namespace;
     private final Duration patience;
-    private final Informer<Peer> peers;
+    private final RoutePeers peers;
     private final Informer<Shard> shards;
     private final Keys keys = new Keys();
+    private final AtomicBoolean warned = new AtomicBoolean();
 
     /** @param patience how long the first answers may wait until the cache is complete */
-    ShardRouter(String namespace, Duration patience, Informer<Peer> peers, InformerBuilder<Shard> shards) {
+    ShardRouter(String namespace, Duration patience, RoutePeers peers, InformerBuilder<Shard> shards) {
         this.namespace = namespace;
         this.patience = patience;
         this.peers = peers;
@@ -42,12 +48,41 @@ public final class ShardRouter implements AutoCloseable {
     /**
      * Who works on the key's shard. Waits only while the cache has not been complete yet.
      *
-     * @return empty while nobody does, and if the namespace has no shards
+     * @return empty while nobody does; also if the namespace has no shards, which is logged once
      * @throws RegistryException if the cache is not complete within the client's deadline, or never will be
      */
     public Optional<ShardRoute> route(String key) {
         awaitSynced();
-        return shard(key).filter(Shard::hasHolder).map(this::route);
+        Optional<Shard> shard = shard(key);
+        if (shard.isEmpty() && !warned.getAndSet(true)) {
+            LOG.warn("there is no route: {}", noShards().getMessage());
+        }
+        return shard.filter(Shard::hasHolder).map(this::route);
+    }
+
+    /**
+     * As {@link #route}, but says why there is no route.
+     *
+     * @throws RegistryException NOT_FOUND if the namespace has no shards, PRECONDITION_FAILED while nobody works on the
+     *     key's shard
+     */
+    public ShardRoute require(String key) {
+        awaitSynced();
+        Shard shard = shard(key).orElseThrow(this::noShards);
+        if (!shard.hasHolder()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "no worker holds shard " + namespace + "/" + shard.getShardId(),
+                    "Try again, and check that workers run: omnirelay mesh workers list.");
+        }
+        return route(shard);
+    }
+
+    private RegistryException noShards() {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                "namespace " + namespace + " has no shards",
+                "Check the name, or create them: omnirelay mesh shards create " + namespace + " --count 64.");
     }
 
     private ShardRoute route(Shard shard) {
@@ -94,7 +129,7 @@ public final class ShardRouter implements AutoCloseable {
 
     /** It was refused, or closed. */
     boolean hasEnded() {
-        return keys.ended || peers.failure().isPresent();
+        return keys.ended || peers.hasFailed();
     }
 
     /** Ends it; the client makes another one when it is asked again. */

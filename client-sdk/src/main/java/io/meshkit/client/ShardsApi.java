@@ -78,6 +78,22 @@ public class ShardsApi {
                         .build());
     }
 
+    /**
+     * Creates those of the shards {@code shard-0} to {@code shard-<count - 1>} that do not exist yet, 256 in one
+     * transaction. Existing shards stay as they are, so an application can call this at each start.
+     *
+     * @param count   1 to 100,000
+     * @param options of each transaction; a request id gets the id of its first shard appended
+     * @return the shards that were created
+     */
+    public List<Shard> create(String namespace, int count, MutationOptions options) {
+        return Answer.of(createAsync(namespace, count, options));
+    }
+
+    public CompletableFuture<List<Shard>> createAsync(String namespace, int count, MutationOptions options) {
+        return client.forUser(new ShardCreation(client, namespace, options).create(count));
+    }
+
     public ShardMutationResponse assign(AssignShardRequest request) {
         return Answer.of(assignAsync(request));
     }

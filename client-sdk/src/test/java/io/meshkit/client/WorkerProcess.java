@@ -233,6 +233,11 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     }
 
     @Override
+    public boolean isRefused() {
+        return false;
+    }
+
+    @Override
     public boolean isReplaced() {
         return replaced;
     }

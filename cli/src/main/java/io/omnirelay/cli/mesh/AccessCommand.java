@@ -60,7 +60,7 @@ final class AccessCommand {
     @Command(
             description = {
                 "Lists the principals and groups who may use a verb; needs mesh.admin.",
-                "Without --name, --namespace, --cluster and --label: on anything."
+                "Without --name, --namespace, --cluster, --peer-role and --label: on anything."
             })
     int who(@Parameters(paramLabel = "VERB", description = VERB) String verb, @Mixin Target target) {
         return new HolderCommands(mesh).who(target.of(verb).build());
@@ -83,6 +83,10 @@ final class AccessCommand {
         @Nullable
         String cluster;
 
+        @Option(names = "--peer-role", paramLabel = "ROLE", description = "On a peer with this role.")
+        @Nullable
+        String peerRole;
+
         @Option(names = "--label", paramLabel = "KEY=VALUE", description = "On a record with it. Repeatable.")
         @Nullable
         Map<String, String> labels;
@@ -93,6 +97,7 @@ final class AccessCommand {
                     .setName(Texts.of(name))
                     .setNamespace(Texts.of(namespace))
                     .setClusterId(Texts.of(cluster))
+                    .setPeerRole(Texts.of(peerRole))
                     .putAllLabels(labels == null ? Map.of() : labels);
         }
     }
@@ -101,7 +106,7 @@ final class AccessCommand {
             name = "can-i",
             description = {
                 "Asks whether a verb would be allowed, by which bindings or why not; changes nothing.",
-                "Without --name, --namespace, --cluster and --label: on anything."
+                "Without --name, --namespace, --cluster, --peer-role and --label: on anything."
             },
             exitCodeListHeading = "Exit codes:%n",
             exitCodeList = {"0:It would.", "3:It would not."})

@@ -121,6 +121,7 @@ final class AccessTexts {
                 binding.getNamespacesList(),
                 binding.getClustersList(),
                 binding.getConfigsList(),
+                binding.getPeerRolesList(),
                 binding.getLabelSelector(),
                 binding.getVerbsList());
     }
@@ -130,16 +131,23 @@ final class AccessTexts {
                 right.getNamespacesList(),
                 right.getClustersList(),
                 right.getConfigsList(),
+                right.getPeerRolesList(),
                 right.getLabelSelector(),
                 List.of());
     }
 
     private static String narrowing(
-            List<String> namespaces, List<String> clusters, List<String> configs, String labels, List<String> verbs) {
+            List<String> namespaces,
+            List<String> clusters,
+            List<String> configs,
+            List<String> peerRoles,
+            String labels,
+            List<String> verbs) {
         StringJoiner only = new StringJoiner("; ");
         add(only, "namespace ", namespaces);
         add(only, "cluster ", clusters);
         add(only, "config ", configs);
+        add(only, "peer role ", peerRoles);
         if (!labels.isEmpty()) {
             only.add("labels " + labels);
         }

@@ -46,6 +46,14 @@ final class BindingFields {
     BindingScope scope = new BindingScope();
 
     @Option(
+            names = "--peer-role",
+            paramLabel = "ROLE",
+            split = ",",
+            description = "Only peers with this role, and the service of this name. Repeatable.")
+    @Nullable
+    List<String> peerRoles;
+
+    @Option(
             names = {"-l", "--selector"},
             paramLabel = "SELECTOR",
             description = "Only records whose labels match, before and after the change.")
@@ -97,6 +105,7 @@ final class BindingFields {
         binding.addAllNamespaces(Texts.of(scope.namespaces));
         binding.addAllClusters(Texts.of(scope.clusters));
         binding.addAllConfigs(Texts.of(scope.configs));
+        binding.addAllPeerRoles(Texts.of(peerRoles));
         if (selector != null) {
             binding.setLabelSelector(selector);
         }

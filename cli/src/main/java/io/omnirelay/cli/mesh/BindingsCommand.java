@@ -64,11 +64,15 @@ final class BindingsCommand {
             @Option(names = "--force", description = RolesCommand.FORCE) boolean force,
             @Mixin MutationFlags flags) {
         try (Session session = access.mesh.session()) {
+            Binding binding = fields.binding(access.mesh.streams(), session.clock());
+            if (binding.getPeerRolesCount() > 0) {
+                QuorumLevel.requirePeerRoles(session, "--peer-role");
+            }
             access.mesh.mutate(
                     session,
                     AccessServiceGrpc.getGrantAccessMethod(),
                     GrantAccessRequest.newBuilder()
-                            .setBinding(fields.binding(access.mesh.streams(), session.clock()))
+                            .setBinding(binding)
                             .setForce(force)
                             .build(),
                     flags);

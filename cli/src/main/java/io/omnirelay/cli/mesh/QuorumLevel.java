@@ -10,6 +10,8 @@ final class QuorumLevel {
     /** What came after the first release. */
     private static final int SECOND = 2;
 
+    private static final int PEER_ROLES = 3;
+
     private QuorumLevel() {}
 
     /**
@@ -18,6 +20,26 @@ final class QuorumLevel {
      * @param unknown the answer if the caller may not know the level
      */
     static boolean isFirst(Session session, boolean unknown) {
+        return isBelow(session, SECOND, unknown);
+    }
+
+    /** Whether bindings can be limited to peer roles. An earlier release would ignore the limit and grant too much. */
+    static boolean hasPeerRoles(Session session) {
+        return !isBelow(session, PEER_ROLES, true);
+    }
+
+    /** @param what the option that needs them */
+    static void requirePeerRoles(Session session, String what) {
+        if (!hasPeerRoles(session)) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    what + " needs feature level " + PEER_ROLES
+                            + ", and the right to read the quorum's status to check that",
+                    "Upgrade all members and finalize the upgrade; see: omnirelay quorum status.");
+        }
+    }
+
+    private static boolean isBelow(Session session, int level, boolean unknown) {
         try {
             return session.client()
                             .call(
@@ -25,7 +47,7 @@ final class QuorumLevel {
                                     GetQuorumStatusRequest.getDefaultInstance(),
                                     session.settings())
                             .getFeatureLevel()
-                    < SECOND;
+                    < level;
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.FORBIDDEN) {
                 return unknown;

@@ -7,6 +7,8 @@ import io.meshkit.v1.GetShardRequest;
 import io.meshkit.v1.GetShardResponse;
 import io.meshkit.v1.ListShardHistoryRequest;
 import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.ListShardsResponse;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.SetShardStatusRequest;
 import io.meshkit.v1.Shard;
@@ -198,7 +200,43 @@ final class ShardsCommand {
                 response -> SimulationView.print(response, mesh.streams()));
     }
 
-    @Command(description = "Creates a shard, or replaces it: what is not given becomes empty.")
+    @Command(description = "Creates those of the shards shard-0, shard-1, … that do not exist yet.")
+    int create(
+            @Parameters(paramLabel = "NAMESPACE", description = "The shards' namespace.") String namespace,
+            @Option(names = "--count", required = true, paramLabel = "N", description = "How many there should be.")
+                    int count,
+            @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.") @Nullable
+                    String reason,
+            @Option(
+                            names = "--ticket",
+                            paramLabel = "TICKET",
+                            description = "The change ticket, for the audit history.")
+                    @Nullable
+                    String ticket,
+            @Option(names = "--dry-run", description = "Show what would be created, and change nothing.")
+                    boolean dryRun) {
+        MutationOptions options = MutationOptions.newBuilder()
+                .setReason(Texts.of(reason))
+                .setChangeTicket(Texts.of(ticket))
+                .setDryRun(dryRun)
+                .build();
+        try (Session session = mesh.session()) {
+            List<Shard> created = session.client().shards().create(namespace, count, options);
+            mesh.print(
+                    ListShardsResponse.newBuilder().addAllShards(created).build(),
+                    () -> mesh.streams()
+                            .out()
+                            .println((dryRun ? "would create " : "created ") + created.size() + " of " + count
+                                    + " shards in " + namespace
+                                    + (created.size() < count ? "; the others exist already" : "")));
+        }
+        return 0;
+    }
+
+    @Command(
+            description =
+                    "Creates a shard, or replaces it: what is not given becomes empty, except the owner of a shard"
+                            + " that workers own.")
     int upsert(
             @Mixin ShardId id,
             @Option(names = "--file", paramLabel = "FILE", description = "The fields from YAML or JSON.") @Nullable

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh;
 
+import com.google.protobuf.Timestamp;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
@@ -22,8 +23,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -45,7 +48,9 @@ final class TeamCommand implements Callable<Integer> {
         operator("mesh.operate", Duration.ofDays(30)),
         reader("mesh.read", Duration.ofDays(30)),
         ci("mesh.operate", Duration.ofHours(12)),
-        auditor("auditor", Duration.ofDays(30));
+        auditor("auditor", Duration.ofDays(30)),
+        worker("mesh.operate", Duration.ofDays(30)),
+        service("mesh.operate", Duration.ofDays(30));
 
         private final String role;
         private final Duration life;
@@ -75,11 +80,31 @@ final class TeamCommand implements Callable<Integer> {
             names = "--as",
             paramLabel = "JOB",
             required = true,
-            description = "operator (mesh.operate), reader (mesh.read), ci (as operator, for 12h) or auditor.")
+            description =
+                    "operator (mesh.operate), reader (mesh.read), ci (as operator, for 12h), auditor, worker (owns and"
+                            + " routes to the shards of --namespace) or service (registers in --role, and finds other services).")
     Job job;
 
     @Mixin
     BindingScope scope = new BindingScope();
+
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            split = ",",
+            description =
+                    "The peer role in which a service registers. For a worker, only if it registers as a service too.")
+    @Nullable
+    List<String> roles;
+
+    @Option(
+            names = "--calls",
+            paramLabel = "ROLE",
+            split = ",",
+            description = "The roles that a service or worker may discover besides its own. Default: all for a service,"
+                    + " none for a worker.")
+    @Nullable
+    List<String> calls;
 
     @Option(
             names = "--for",
@@ -103,14 +128,16 @@ final class TeamCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
+        checkOptions();
         Duration holds = life == null ? job.life : GlobalOptions.duration("--for", life);
         ClientContext own = Session.load(MeantQuorum.of(access.mesh.global().context(), access.mesh.streams())
                 .readable());
         Path target = directory.toAbsolutePath().normalize();
         Path token = target.resolve("token");
         try (Session session = access.mesh.session()) {
+            List<Binding> bindings = bindings(session);
             prepare(target, own);
-            bind(session, holds);
+            bind(session, bindings, holds);
             IssueTokenResponse issued = session.call(
                     AccessServiceGrpc.getIssueTokenMethod(),
                     IssueTokenRequest.newBuilder()
@@ -179,30 +206,87 @@ final class TeamCommand implements Callable<Integer> {
                 e);
     }
 
-    /** One binding per scope: no record has both a namespace and a cluster, or is a configuration document as well. */
-    private void bind(Session session, Duration holds) {
+    private boolean isApplication() {
+        return job == Job.worker || job == Job.service;
+    }
+
+    private void checkOptions() {
+        if (!isApplication() && (roles != null || calls != null)) {
+            throw misused("--role and --calls are for --as service and --as worker", "Leave them out.");
+        }
+        if (job == Job.worker && scope.namespaces == null) {
+            throw misused("--as worker needs --namespace", "Name the namespace whose shards it owns.");
+        }
+        if (job == Job.service && roles == null) {
+            throw misused("--as service needs --role", "Name the peer role in which it registers.");
+        }
+        if (job == Job.service && scope.namespaces != null) {
+            throw misused(
+                    "--as service takes no --namespace", "For a service that owns shards, use --as worker --role.");
+        }
+        if (isApplication() && scope.clusters != null) {
+            throw misused("--as " + job + " takes no --cluster", "For finer rights, use: mesh access bindings grant.");
+        }
+    }
+
+    private static RegistryException misused(String message, String hint) {
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
+    }
+
+    private List<Binding> bindings(Session session) {
+        if (isApplication()) {
+            QuorumLevel.requirePeerRoles(session, "--as " + job);
+            return ofApplication();
+        }
+        List<Binding> bindings = new ArrayList<>(TeamBindings.team(job.role, scope));
+        // Workers are peers, which a namespace does not cover.
+        if (scope.namespaces != null && job != Job.auditor && QuorumLevel.hasPeerRoles(session)) {
+            bindings.add(TeamBindings.discoverWorkers());
+            if (job != Job.reader) {
+                bindings.add(TeamBindings.registerWorkers(scope.namespaces));
+            }
+        }
+        return bindings;
+    }
+
+    private List<Binding> ofApplication() {
+        List<Binding> bindings = new ArrayList<>();
+        if (scope.namespaces != null) {
+            bindings.add(TeamBindings.own(scope.namespaces));
+            bindings.add(roles == null ? TeamBindings.registerWorkers(scope.namespaces) : TeamBindings.register(roles));
+            bindings.add(TeamBindings.discoverWorkers());
+        } else {
+            bindings.add(TeamBindings.register(Texts.of(roles)));
+        }
+        List<String> visible = Stream.concat(Texts.of(roles).stream(), Texts.of(calls).stream())
+                .distinct()
+                .toList();
+        if (job == Job.service && calls == null) {
+            bindings.add(TeamBindings.discover(List.of()));
+        } else if (!visible.isEmpty()) {
+            bindings.add(TeamBindings.discover(visible));
+        }
+        if (scope.configs != null) {
+            bindings.add(TeamBindings.readConfig(scope.configs));
+        }
+        return bindings;
+    }
+
+    private void bind(Session session, List<Binding> bindings, Duration holds) {
         if (job == Job.auditor) {
             session.call(
                     AccessServiceGrpc.getPutRoleMethod(),
                     PutRoleRequest.newBuilder().setRole(AUDITOR).build(),
                     options());
         }
-        Binding binding = Binding.newBuilder()
-                .setPrincipal(principal)
-                .setRole(job.role)
-                .setExpiresAt(session.clock().in(holds))
-                .build();
-        if (scope.namespaces == null && scope.clusters == null && scope.configs == null) {
-            bind(session, binding);
-        }
-        if (scope.namespaces != null) {
-            bind(session, binding.toBuilder().addAllNamespaces(scope.namespaces).build());
-        }
-        if (scope.clusters != null) {
-            bind(session, binding.toBuilder().addAllClusters(scope.clusters).build());
-        }
-        if (scope.configs != null) {
-            bind(session, binding.toBuilder().addAllConfigs(scope.configs).build());
+        Timestamp expiresAt = session.clock().in(holds);
+        for (Binding binding : bindings) {
+            bind(
+                    session,
+                    binding.toBuilder()
+                            .setPrincipal(principal)
+                            .setExpiresAt(expiresAt)
+                            .build());
         }
     }
 

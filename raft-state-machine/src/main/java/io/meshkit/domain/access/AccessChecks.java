@@ -104,6 +104,7 @@ public final class AccessChecks {
                         "mesh.observe, mesh.read, mesh.operate, mesh.admin, or a role of your own")
                 .ids("binding.namespaces", binding.getNamespacesList())
                 .ids("binding.clusters", binding.getClustersList())
+                .ids("binding.peerRoles", binding.getPeerRolesList())
                 .each("binding.configs", binding.getConfigsCount(), i -> {
                     String named = binding.getConfigs(i);
                     check.id(

@@ -35,7 +35,7 @@ final class EmptyGrants {
                     "name a time to come, or leave it out" + OR_FORCE);
         }
         if (Math.min(binding.getNamespacesCount(), 1)
-                        + Math.min(binding.getClustersCount(), 1)
+                        + Math.min(binding.getClustersCount() + binding.getPeerRolesCount(), 1)
                         + Math.min(binding.getConfigsCount(), 1)
                 > 1) {
             return Errors.invalid(

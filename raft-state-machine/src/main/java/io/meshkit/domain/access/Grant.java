@@ -33,6 +33,7 @@ record Grant(
             right.addAllNamespaces(narrowing.namespaces())
                     .addAllClusters(narrowing.clusters())
                     .addAllConfigs(narrowing.configs())
+                    .addAllPeerRoles(narrowing.peerRoles())
                     .setLabelSelector(narrowing.selectorText());
         }
         if (expiresAtMs < Long.MAX_VALUE) {

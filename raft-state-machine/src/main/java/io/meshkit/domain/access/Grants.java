@@ -6,14 +6,12 @@ import io.meshkit.domain.kernel.Authority;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.RowKeys;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.HeldRight;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -137,20 +135,15 @@ public final class Grants implements Authority {
                 "its bindings are narrowed: name what they are narrowed to, or ask for one that holds everywhere");
     }
 
-    /**
-     * Why the caller may not use the verb on such a record, or null.
-     *
-     * @param config the name of a config document; empty for other records
-     */
-    public @Nullable ErrorDetail refusal(
-            VerbRule rule, String namespace, String cluster, String config, Map<String, String> labels, long timeMs) {
+    /** Why the caller may not use the verb on such a record, or null. */
+    public @Nullable ErrorDetail refusal(VerbRule rule, Target target, long timeMs) {
         ErrorDetail refusal = refusal(rule, timeMs);
         if (refusal != null || rule.self() || VerbRule.includes(whole, rule.scope())) {
             return refusal;
         }
         for (Grant grant : others) {
             if (grant.allows(rule, timeMs)
-                    && (grant.narrowing() == null || grant.narrowing().covers(namespace, cluster, config, labels))) {
+                    && (grant.narrowing() == null || grant.narrowing().covers(target))) {
                 return null;
             }
         }
@@ -215,16 +208,8 @@ public final class Grants implements Authority {
     /** A missing record has only a name: callers whose bindings need more than that do not learn that it is missing. */
     public <T extends Message> @Nullable ErrorDetail refusal(
             VerbRule rule, RecordRef<T> ref, @Nullable T record, long timeMs) {
-        String namespace = ref.kind().namespace(ref.name());
-        String config = ref.kind().tag() == RowKeys.CONFIG ? ref.name() : "";
         if (record != null) {
-            return refusal(
-                    rule,
-                    namespace,
-                    ref.kind().cluster(record),
-                    config,
-                    ref.kind().meta(record).getLabelsMap(),
-                    timeMs);
+            return refusal(rule, Target.of(ref, record), timeMs);
         }
         if (refusalAnywhere(rule, timeMs) == null) {
             return null;
@@ -232,7 +217,7 @@ public final class Grants implements Authority {
         for (Grant grant : others) {
             if (grant.allows(rule, timeMs)
                     && grant.narrowing() != null
-                    && grant.narrowing().coversName(namespace, config)) {
+                    && grant.narrowing().coversMissing(ref)) {
                 return null;
             }
         }

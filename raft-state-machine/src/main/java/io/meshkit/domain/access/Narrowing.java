@@ -4,10 +4,13 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.LabelSelector;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.RowKeys;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.WatchPeersRequest;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +22,7 @@ record Narrowing(
         List<String> namespaces,
         List<String> clusters,
         List<String> configs,
+        List<String> peerRoles,
         LabelSelector selector,
         String selectorText) {
     /** The limits of the binding; null if it applies everywhere. */
@@ -27,6 +31,7 @@ record Narrowing(
         if (binding.getNamespacesCount() == 0
                 && binding.getClustersCount() == 0
                 && binding.getConfigsCount() == 0
+                && binding.getPeerRolesCount() == 0
                 && text.isEmpty()) {
             return null;
         }
@@ -34,16 +39,17 @@ record Narrowing(
                 List.copyOf(binding.getNamespacesList()),
                 List.copyOf(binding.getClustersList()),
                 List.copyOf(binding.getConfigsList()),
+                List.copyOf(binding.getPeerRolesList()),
                 LabelSelector.parse("labelSelector", text, new Check()),
                 text);
     }
 
-    /** @param config the name of a config document; empty for other records */
-    boolean covers(String namespace, String cluster, String config, Map<String, String> labels) {
-        return (namespaces.isEmpty() || namespaces.contains(namespace))
-                && (clusters.isEmpty() || clusters.contains(cluster))
-                && (configs.isEmpty() || names(config))
-                && selector.matches(labels);
+    boolean covers(Target target) {
+        return (namespaces.isEmpty() || namespaces.contains(target.namespace()))
+                && (clusters.isEmpty() || clusters.contains(target.cluster()))
+                && (configs.isEmpty() || names(target.config()))
+                && (peerRoles.isEmpty() || peerRoles.contains(target.peerRole()))
+                && selector.matches(target.labels());
     }
 
     private boolean names(String config) {
@@ -54,26 +60,42 @@ record Narrowing(
                                 : named.equals(config));
     }
 
-    /** Whether the target's name alone is enough to know that the binding covers it. */
-    boolean coversName(String namespace, String config) {
+    /**
+     * Whether the binding may tell its holder that the record does not exist. The name must show that the binding would
+     * cover it, except for peers: a service has to know whether its own registration is gone.
+     */
+    boolean coversMissing(RecordRef<?> ref) {
+        if (!peerRoles.isEmpty()) {
+            return ref.kind().tag() == RowKeys.PEER;
+        }
         return (!namespaces.isEmpty() || !configs.isEmpty())
                 && clusters.isEmpty()
                 && selectorText.isEmpty()
-                && (namespaces.isEmpty() || namespaces.contains(namespace))
-                && (configs.isEmpty() || names(config));
+                && (namespaces.isEmpty() || namespaces.contains(ref.kind().namespace(ref.name())))
+                && (configs.isEmpty() || names(Target.config(ref)));
     }
 
     /**
      * Whether the request's own filter excludes all records outside these limits. A watch also reports the new content
      * of records that have just left its filter. So for a watch only properties that never change count: a record's
-     * namespace or name.
+     * namespace or name. A peer's role counts too, because services could not find each other otherwise: the watch shows
+     * a peer once more when it takes another role.
      */
     boolean coversFilter(Message request, VerbRule rule) {
         boolean now = rule.kind() == VerbKind.VERB_KIND_READ && rule.verb().startsWith("List");
         return (namespaces.isEmpty() || namespaces.contains(text(request, "namespace")))
                 && (configs.isEmpty() || (rule.verb().equals("WatchConfig") && names(text(request, "name"))))
+                && (peerRoles.isEmpty() || peerRoles.contains(peerRole(request)))
                 && (clusters.isEmpty() || (now && clusters.contains(text(request, "cluster_id"))))
                 && (selectorText.isEmpty() || (now && selects(text(request, "label_selector"))));
+    }
+
+    private static String peerRole(Message request) {
+        return switch (request) {
+            case ListPeersRequest list -> list.getRole();
+            case WatchPeersRequest watch -> watch.getRole();
+            default -> "";
+        };
     }
 
     /** Whether the request's selector is the binding's own, exactly as written there, or extends it. */

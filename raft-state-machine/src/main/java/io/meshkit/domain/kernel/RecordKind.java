@@ -98,6 +98,16 @@ public interface RecordKind<T extends Message> {
         return "";
     }
 
+    /** Whether bindings that are limited to peer roles can cover records of the kind. */
+    default boolean hasPeerRole() {
+        return false;
+    }
+
+    /** The peer role by which bindings cover the record; empty if it has none. */
+    default String peerRole(T record) {
+        return "";
+    }
+
     /** Whether records of the kind can be or belong to a cluster. */
     default boolean hasCluster() {
         return false;

@@ -71,6 +71,16 @@ public final class PeerKind implements RecordKind<Peer> {
     }
 
     @Override
+    public boolean hasPeerRole() {
+        return true;
+    }
+
+    @Override
+    public String peerRole(Peer peer) {
+        return peer.getRole();
+    }
+
+    @Override
     public String cluster(Peer peer) {
         return peer.getClusterId();
     }

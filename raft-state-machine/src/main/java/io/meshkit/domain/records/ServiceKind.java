@@ -40,6 +40,17 @@ public final class ServiceKind implements RecordKind<Service> {
     }
 
     @Override
+    public boolean hasPeerRole() {
+        return true;
+    }
+
+    /** The name, because whoever may set a service's role could otherwise take over the calls to any name. */
+    @Override
+    public String peerRole(Service service) {
+        return service.getName();
+    }
+
+    @Override
     public RecordMeta meta(Service service) {
         return service.getMeta();
     }

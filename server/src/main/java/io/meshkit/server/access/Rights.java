@@ -7,10 +7,12 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.records.PeerKind;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetBindingRequest;
+import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.ListBindingsRequest;
 import io.omnirelay.transport.WireForm;
 import java.util.function.Supplier;
@@ -75,7 +77,7 @@ public final class Rights {
         try {
             response = answer.get();
         } catch (RegistryException e) {
-            if (e.code() == ErrorCode.NOT_FOUND) {
+            if (e.code() == ErrorCode.NOT_FOUND && !mayKnowMissing(grants, rule, request)) {
                 throw deny(grants, refusal, rule);
             }
             throw e;
@@ -87,6 +89,16 @@ public final class Rights {
             throw deny(grants, refusal, rule);
         }
         return response;
+    }
+
+    private boolean mayKnowMissing(Grants grants, VerbRule rule, Message request) {
+        return request instanceof GetPeerRequest get
+                && grants.refusal(
+                                rule,
+                                PeerKind.PEER.ref(get.getId()),
+                                null,
+                                access.clock().millis())
+                        == null;
     }
 
     /** Everybody who may read anything may read their own bindings. */

@@ -4,12 +4,14 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.domain.CommandHandlers;
 import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.access.Target;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.policies.PolicyHandlers;
 import io.meshkit.domain.records.ConfigKind;
 import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.records.ServiceKind;
 import io.meshkit.options.VerbKind;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CanIRequest;
@@ -39,7 +41,10 @@ record Question(Verb verb, CanIRequest on) {
             return ofRecord(view, grants, kind.get(), nowMs);
         }
         return verb.kind() == VerbKind.VERB_KIND_MUTATION
-                ? grants.refusal(rule, on.getNamespace(), on.getClusterId(), "", on.getLabelsMap(), nowMs)
+                ? grants.refusal(
+                        rule,
+                        new Target(on.getNamespace(), on.getClusterId(), "", on.getPeerRole(), on.getLabelsMap()),
+                        nowMs)
                 : ofFilter(grants, rule, nowMs);
     }
 
@@ -60,6 +65,7 @@ record Question(Verb verb, CanIRequest on) {
     private boolean isAnything() {
         return on.getNamespace().isEmpty()
                 && on.getClusterId().isEmpty()
+                && on.getPeerRole().isEmpty()
                 && on.getLabelsCount() == 0
                 && on.getName().isEmpty();
     }
@@ -87,6 +93,7 @@ record Question(Verb verb, CanIRequest on) {
         set(request, "cluster_id", on.getClusterId());
         set(request, "label_selector", selector.toString());
         set(request, "name", on.getName());
+        set(request, "role", on.getPeerRole());
         return refusal == null || grants.coversFilter(rule, request.build(), nowMs) ? null : refusal;
     }
 
@@ -105,10 +112,12 @@ record Question(Verb verb, CanIRequest on) {
         ErrorDetail refusal = record == null
                 ? grants.refusal(
                         rule,
-                        namespace(kind),
-                        cluster(view, kind),
-                        kind == ConfigKind.CONFIG ? on.getName() : "",
-                        on.getLabelsMap(),
+                        new Target(
+                                namespace(kind),
+                                cluster(view, kind),
+                                kind == ConfigKind.CONFIG ? on.getName() : "",
+                                kind == ServiceKind.SERVICE ? on.getName() : kind.hasPeerRole() ? on.getPeerRole() : "",
+                                on.getLabelsMap()),
                         nowMs)
                 : grants.refusal(rule, ref, record, nowMs);
         return refusal == null && verb.kind() == VerbKind.VERB_KIND_MUTATION && kind.isObeyed(on.getName())

@@ -45,6 +45,7 @@ const where = each => [
   each.clusters.length && `clusters ${each.clusters.join(', ')}`,
   each.namespaces.length && `namespaces ${each.namespaces.join(', ')}`,
   each.configs?.length && `documents ${each.configs.join(', ')}`,
+  each.peerRoles?.length && `peer roles ${each.peerRoles.join(', ')}`,
   each.labelSelector && `labels ${each.labelSelector}`,
   each.verbs.length && `only ${each.verbs.join(', ')}`,
 ].filter(Boolean).join('; ') || 'everywhere';

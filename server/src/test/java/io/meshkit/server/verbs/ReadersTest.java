@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,6 +50,9 @@ class ReadersTest {
         }
         if (kind == null ? lists && request.findFieldByName("cluster_id") != null : kind.hasCluster()) {
             by.add("clusters");
+        }
+        if (kind == null ? Set.of("ListPeers", "WatchPeers").contains(verb.name()) : kind.hasPeerRole()) {
+            by.add("peer roles");
         }
         if (kind == ConfigKind.CONFIG || verb.name().equals("WatchConfig")) {
             by.add("config documents");

@@ -10,6 +10,9 @@ public interface PeerHold {
     /** Another process is the peer now. */
     boolean isReplaced();
 
+    /** The registry refuses the peer, or the credential that registers it. */
+    boolean isRefused();
+
     /** The shard owner has ended. Takes the peer's leave if nobody else needs it, which may take a second. */
     void close();
 }

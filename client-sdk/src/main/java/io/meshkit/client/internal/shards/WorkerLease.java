@@ -6,6 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.client.LeaseHandle;
 import io.meshkit.client.ShardOwner;
+import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.LeaseState;
@@ -45,6 +46,7 @@ public final class WorkerLease {
     private @Nullable LeaseHandle handle;
     private @Nullable Authority authority;
     private boolean closed;
+    private boolean denied;
     private int failures;
     private long toldNanos;
 
@@ -111,6 +113,7 @@ public final class WorkerLease {
     }
 
     private void notRegistered(RegistryException refusal) {
+        denied = Failures.isAboutCredential(refusal.code());
         if (refusal.code() == ErrorCode.INVALID_REQUEST) {
             events.refused(refusal);
             return;
@@ -138,6 +141,7 @@ public final class WorkerLease {
             return;
         }
         id = lease;
+        denied = false;
         LeaseHandle taken = context.keep(
                 lease,
                 ttl,
@@ -194,6 +198,9 @@ public final class WorkerLease {
                     if (id != lease || authority != null) {
                         return;
                     }
+                    denied = failure != null
+                            && Failures.isAboutCredential(
+                                    SureCalls.cause(failure).code());
                     if (failure != null) {
                         steps.later(() -> ask(round + 1), context.backoffNanos(Math.min(round, 62)));
                     } else if (answer.getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {
@@ -272,6 +279,11 @@ public final class WorkerLease {
         closed = true;
         stopKeeping();
         id = 0;
+    }
+
+    /** Whether the last attempt to register, or to extend the lease, was refused because of the credential. */
+    public boolean isDenied() {
+        return denied;
     }
 
     public boolean isHeld() {

@@ -1,0 +1,123 @@
+package io.meshkit.client;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.calls.Backoff;
+import io.meshkit.options.Scope;
+import io.meshkit.v1.HeldRight;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.WatchPeersRequest;
+import io.meshkit.v1.WhoAmIRequest;
+import io.meshkit.v1.WhoAmIResponse;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The peers whose addresses routes give out: all of them, or those of the roles that the credential may watch.
+ * Thread-safe.
+ */
+final class RoutePeers {
+    private final MeshKitClient client;
+    private final int recordsMax;
+    private final CountDownLatch started = new CountDownLatch(1);
+    private volatile List<Informer<Peer>> informers = List.of();
+
+    RoutePeers(MeshKitClient client, int recordsMax) {
+        this.client = client;
+        this.recordsMax = recordsMax;
+    }
+
+    /** Asks what the credential may watch, and then watches that. Returns at once. */
+    RoutePeers start() {
+        ask(0);
+        return this;
+    }
+
+    private void ask(int round) {
+        var unused = client.callForItself(
+                        QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), client.settings())
+                .whenCompleteAsync(
+                        (caller, failure) -> {
+                            if (failure == null) {
+                                watch(roles(caller));
+                            } else if (failure.getCause() instanceof RegistryException known
+                                    && known.code().retryable()) {
+                                client.later(
+                                        () -> ask(Math.min(round + 1, 62)), Backoff.nanos(client.retryPolicy(), round));
+                            } else {
+                                // The watch reports what is wrong.
+                                watch(List.of(""));
+                            }
+                        },
+                        client.callbacks());
+    }
+
+    /** An empty role stands for all peers. That is also the answer without any right, so that the watch is refused. */
+    private static List<String> roles(WhoAmIResponse caller) {
+        SortedSet<String> roles = new TreeSet<>();
+        for (HeldRight right : caller.getRightsList()) {
+            if (allowsWatch(right)) {
+                roles.addAll(right.getPeerRolesCount() == 0 ? List.of("") : right.getPeerRolesList());
+            }
+        }
+        return roles.isEmpty() || roles.contains("") ? List.of("") : List.copyOf(roles);
+    }
+
+    private static boolean allowsWatch(HeldRight right) {
+        return right.getScopeValue() >= Scope.SCOPE_READ_VALUE
+                && (right.getVerbsCount() == 0 || right.getVerbsList().contains("WatchPeers"))
+                && right.getNamespacesCount() + right.getClustersCount() + right.getConfigsCount() == 0
+                && right.getLabelSelector().isEmpty();
+    }
+
+    private void watch(List<String> roles) {
+        informers = roles.stream()
+                .map(role -> Informer.peers(
+                                client,
+                                WatchPeersRequest.newBuilder().setRole(role).build())
+                        .recordsMax(recordsMax)
+                        .start())
+                .toList();
+        started.countDown();
+    }
+
+    Optional<Peer> get(String id) {
+        for (Informer<Peer> informer : informers) {
+            Optional<Peer> peer = informer.get(id);
+            if (peer.isPresent()) {
+                return peer;
+            }
+        }
+        return Optional.empty();
+    }
+
+    boolean hasSynced() {
+        return started.getCount() == 0 && informers.stream().allMatch(Informer::hasSynced);
+    }
+
+    /** As {@link Informer#awaitSynced}. */
+    boolean awaitSynced(Duration patience) throws InterruptedException {
+        boolean synced = started.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+        for (Informer<Peer> informer : informers) {
+            synced = synced && informer.awaitSynced(patience);
+        }
+        return synced;
+    }
+
+    boolean isStale() {
+        return started.getCount() > 0 || informers.stream().anyMatch(Informer::isStale);
+    }
+
+    boolean hasFailed() {
+        return informers.stream().anyMatch(informer -> informer.failure().isPresent());
+    }
+
+    void close() {
+        informers.forEach(Informer::close);
+    }
+}

@@ -1,0 +1,76 @@
+package io.meshkit.client;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.v1.TransactionServiceGrpc;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/** One call of {@link ShardsApi#create}. */
+final class ShardCreation {
+    private static final int COUNT_MAX = 100_000;
+    /** Operations in one transaction, as the contract allows. */
+    private static final int BATCH_MAX = 256;
+
+    private final MeshKitClient client;
+    private final String namespace;
+    private final MutationOptions options;
+    private final List<Shard> created = new ArrayList<>();
+
+    ShardCreation(MeshKitClient client, String namespace, MutationOptions options) {
+        this.client = client;
+        this.namespace = namespace;
+        this.options = options;
+    }
+
+    CompletableFuture<List<Shard>> create(int count) {
+        if (count < 1 || count > COUNT_MAX || namespace.isEmpty()) {
+            return CompletableFuture.failedFuture(RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot create " + count + " shards in namespace '" + namespace + "'",
+                    "Name a namespace and a count from 1 to " + COUNT_MAX + "."));
+        }
+        ListShardsRequest all =
+                ListShardsRequest.newBuilder().setNamespace(namespace).build();
+        return client.shards().listAsync(all).thenCompose(existing -> {
+            Set<String> ids = existing.stream().map(Shard::getShardId).collect(Collectors.toSet());
+            return create(IntStream.range(0, count)
+                    .mapToObj(number -> "shard-" + number)
+                    .filter(id -> !ids.contains(id))
+                    .toList());
+        });
+    }
+
+    private CompletableFuture<List<Shard>> create(List<String> ids) {
+        CompletableFuture<?> last = CompletableFuture.completedFuture(null);
+        for (int from = 0; from < ids.size(); from += BATCH_MAX) {
+            List<String> batch = ids.subList(from, Math.min(ids.size(), from + BATCH_MAX));
+            last = last.thenCompose(
+                            before -> client.callAsync(TransactionServiceGrpc.getTransactMethod(), request(batch)))
+                    .thenAccept(
+                            response -> response.getRecordsList().forEach(record -> created.add(record.getShard())));
+        }
+        return last.thenApply(done -> List.copyOf(created));
+    }
+
+    private TransactRequest request(List<String> ids) {
+        TransactRequest.Builder request = TransactRequest.newBuilder().setOptions(options);
+        if (!options.getRequestId().isEmpty()) {
+            request.getOptionsBuilder().setRequestId(options.getRequestId() + "." + ids.get(0));
+        }
+        ids.forEach(id -> request.addOperationsBuilder()
+                .getUpsertShardBuilder()
+                .getShardBuilder()
+                .setNamespace(namespace)
+                .setShardId(id));
+        return request.build();
+    }
+}
