@@ -170,7 +170,7 @@ class CheckTest {
         assertThat(check("--workloda", "register", file.toString())).isEqualTo(2);
         assertThat(printed())
                 .contains("no workload regster")
-                .contains("append, audit, certificate, idem")
+                .contains("append, audit, certificate, client, idem")
                 .contains("usage");
     }
 

@@ -83,6 +83,7 @@ public final class Checkers {
         checkers.put("append", List.of(new ListAppend()));
         checkers.put("audit", List.of(new AuditState()));
         checkers.put("certificate", List.of(new Authorization()));
+        checkers.put("client", List.of(new Availability(), new Linearizable(budget)));
         checkers.put("idem", List.of(new ExactlyOnce()));
         checkers.put("lease", List.of(new Leases()));
         checkers.put("lock", List.of(Fencing.ofLocks(), new Mutex()));

@@ -47,7 +47,7 @@ public final class Nemeses {
         return all;
     }
 
-    /** All single names, except those that take a number. */
+    /** All single names, except those that take a number or a role. */
     public static List<String> names() {
         return List.copyOf(BY_NAME.keySet());
     }
@@ -75,7 +75,10 @@ public final class Nemeses {
         if (name.matches("loss:[0-9]{1,2}")) {
             return new LossNemesis(Integer.parseInt(name.substring("loss:".length())));
         }
-        throw new IllegalArgumentException("no nemesis '" + name + "'; there are " + String.join(", ", names())
-                + ", loss:PERCENT, and several at once joined by +");
+        return RoleNemesis.named(name)
+                .orElseThrow(
+                        () -> new IllegalArgumentException(
+                                "no nemesis '" + name + "'; there are " + String.join(", ", names())
+                                        + ", loss:PERCENT, kill|stop|restart|pause|isolate:leader|follower, and several at once joined by +"));
     }
 }

@@ -22,13 +22,17 @@ record PauseNemesis() implements Nemesis {
     @Override
     public Injection inject(Arena arena) throws IOException, InterruptedException {
         Node victim = arena.victim();
+        return Evidence.injection(victim.id(), pause(victim));
+    }
+
+    static Evidence.Healer pause(Node victim) throws IOException, InterruptedException {
         boolean paused = victim.pause();
-        return Evidence.injection(victim.id(), () -> {
+        return () -> {
             boolean stillPaused = victim.isStopped();
             victim.resume();
             SequencedMap<String, Long> evidence = new LinkedHashMap<>();
             evidence.put("stopped in /proc until resumed", paused && stillPaused ? 1L : 0L);
             return evidence;
-        });
+        };
     }
 }

@@ -41,6 +41,11 @@ final class NftRules {
                     ip saddr @apart counter name "apart" drop
                     ip daddr @apart counter name "apart" drop
                   }
+                  # The runner's own clients get no answers. To drop what they send would give them an error instead.
+                  chain input {
+                    type filter hook input priority 0; policy accept;
+                    ip saddr @apart counter name "apart" drop
+                  }
                 }
                 """;
     }

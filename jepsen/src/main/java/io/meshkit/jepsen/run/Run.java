@@ -105,6 +105,7 @@ final class Run {
                             options.threads(),
                             options.transports());
                     Watchers watchers = new Watchers(recorder, workload.records());
+                    BusyApplications busy = new BusyApplications();
                     LeaderWatch leaderWatch = new LeaderWatch(cluster)) {
                 Workers workers = new Workers(fleet, workload.ownedShards(), recorder);
                 workload.setUp(load.client(0));
@@ -114,9 +115,14 @@ final class Run {
                 }
                 workers.start();
                 applications.start(options.out().resolve(Remains.QUORUM), options.first());
+                if (options.workloads().contains(Workloads.CLIENT)) {
+                    busy.start(cluster, recorder);
+                }
                 leadIn(load);
+                busy.record();
                 faults = new ArrayList<>(hurt(load, schedule, arena, recorder));
                 faults.addAll(finish(arena));
+                busy.finish();
                 judgements.addAll(applications.finish());
                 judgements.addAll(Recovery.judge(cluster, network));
                 workers.settle();

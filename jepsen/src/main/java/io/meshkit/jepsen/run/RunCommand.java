@@ -37,10 +37,11 @@ import picocli.CommandLine.Spec;
         description = "Runs a workload against a quorum of real processes while hurting it, and judges what happened.",
         footer = {
             "",
-            "Workloads: register, append, audit, certificate, idem, lease, lock, own, rbac, shard, watch.",
+            "Workloads: register, append, audit, certificate, client, idem, lease, lock, own, rbac, shard, watch.",
             "Faults: kill, kill:all, pause, partition:one|leader|majority|ring|one-way|bridge, loss,",
             "loss:PERCENT, disk-full, disk-low, power, torn-write, bitflip, clock, member, install, wipe,",
             "transfer; upgrade: from the version of --former to this one, half-way back, and forward again.",
+            "Of one role, as the workload client needs: kill|stop|restart|pause|isolate:leader|follower.",
             "Of the workload own: worker:kill|pause|cut|retire|drain; kill:plan: the leader, during a plan.",
             "Workload mirror runs alone, on two regions of --nodes each (also 1). Its faults: failover,",
             "failover:kill, region:kill|pause, link:one-way|cut; each comes once, however short the time.",
@@ -181,7 +182,8 @@ public final class RunCommand implements Callable<Integer> {
     private RunOptions options() {
         List<String> asked = workloads.isEmpty() ? List.of("register") : workloads;
         for (String workload : asked) {
-            if (!runnable().contains(workload) && !workload.equals(MirrorRun.WORKLOAD)) {
+            if (!runnable().contains(workload)
+                    && !Set.of(MirrorRun.WORKLOAD, Workloads.CLIENT).contains(workload)) {
                 throw wrong("no workload '" + workload + "'; there are " + String.join(", ", Checkers.workloads()));
             }
         }

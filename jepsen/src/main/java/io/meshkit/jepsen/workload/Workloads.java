@@ -10,6 +10,9 @@ import java.util.function.Function;
 
 /** The workloads by name, as on the command line and for the checkers. */
 public final class Workloads {
+    /** Registers, with applications beside them. It is not in {@link #names}, because most faults would fail it. */
+    public static final String CLIENT = "client";
+
     private static final SequencedMap<String, Function<Plan, Workload>> BY_NAME = byName();
 
     private Workloads() {}
@@ -36,6 +39,9 @@ public final class Workloads {
 
     /** @throws IllegalArgumentException naming the workloads, if it is unknown */
     public static Workload of(String name, Plan plan) {
+        if (name.equals(CLIENT)) {
+            return new RegisterWorkload(CLIENT, "c", Records.NONE, plan);
+        }
         Function<Plan, Workload> known = BY_NAME.get(name);
         if (known == null) {
             throw new IllegalArgumentException("no workload '" + name + "'; there are " + String.join(", ", names()));

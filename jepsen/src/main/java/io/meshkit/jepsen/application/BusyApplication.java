@@ -1,0 +1,246 @@
+package io.meshkit.jepsen.application;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.meshkit.client.Informer;
+import io.meshkit.client.InformerHandler;
+import io.meshkit.client.LeaderLoop;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.OwnedShard;
+import io.meshkit.client.ServiceRegistration;
+import io.meshkit.client.ShardHandler;
+import io.meshkit.client.ShardOwner;
+import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.ReadLevel;
+import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardServiceGrpc;
+import io.meshkit.v1.WatchShardsRequest;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/**
+ * An application of the workload {@code client}, with the SDK's defaults. It holds a registration, a leadership and
+ * shards, writes and reads steadily, follows its writes with informers, and records whatever its users would notice.
+ */
+public final class BusyApplication implements AutoCloseable {
+    /** Whose shards all applications share. */
+    public static final String NAMESPACE = "client";
+
+    private static final Duration TTL = Duration.ofSeconds(10);
+    private static final long INTERVAL_MS = 100;
+    /** Faster calls and events are only counted. */
+    private static final long RECORDED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** They connect in turn, so that each of three nodes has one. */
+    private static final int INFORMERS = 3;
+
+    private final String name;
+    private final MeshKitClient client;
+    private final HistoryWriter history;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final List<Informer<Shard>> informers = new ArrayList<>();
+    private final List<Arrivals> arrivals = new ArrayList<>();
+
+    private final AtomicLong calls = new AtomicLong();
+    private final AtomicLong callsInFlight = new AtomicLong();
+    private final AtomicLong events = new AtomicLong();
+    private final ServiceRegistration registration;
+    private final LeaderLoop leader;
+    private final ShardOwner owner;
+    private volatile boolean recording;
+    private long writes;
+
+    /** @param client is closed with the application */
+    public BusyApplication(String name, MeshKitClient client, HistoryWriter history) {
+        this.name = name;
+        this.client = client;
+        this.history = history;
+        this.registration = ServiceRegistration.start(
+                client, Peer.newBuilder().setId(name).setRole("application").build(), TTL, new Losses());
+        this.leader = LeaderLoop.start(client, name, name, TTL, term -> {
+            try {
+                Thread.sleep(Long.MAX_VALUE);
+            } finally {
+                trouble("client-lost", "its leadership");
+            }
+        });
+        this.owner = client.own(NAMESPACE, new Losses());
+        for (int i = 0; i < INFORMERS; i++) {
+            Arrivals handler = new Arrivals();
+            arrivals.add(handler);
+            informers.add(Informer.shards(
+                            client,
+                            WatchShardsRequest.newBuilder().setNamespace(name).build())
+                    .handler(handler)
+                    .start());
+        }
+        var unused = timer.scheduleAtFixedRate(this::work, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Whether it holds everything, and its writes arrive. */
+    public boolean isReady() {
+        return registration.state() == ServiceRegistration.State.REGISTERED
+                && leader.isLeading()
+                && !owner.shards().isEmpty()
+                && informers.stream().allMatch(informer -> informer.size() > 0);
+    }
+
+    /** From now on, whatever goes wrong counts. */
+    public void record() {
+        calls.set(0);
+        events.set(0);
+        recording = true;
+    }
+
+    /** Calls begin on time even while earlier ones wait, so that a stall cannot hide. */
+    private void work() {
+        Shard counter = Shard.newBuilder()
+                .setNamespace(name)
+                .setShardId("counter")
+                .setCapacityHint(++writes)
+                .build();
+        call(
+                "a write",
+                () -> client.shards()
+                        .upsertAsync(counter, MutationOptions.getDefaultInstance())
+                        .thenAccept(written -> arrivals.forEach(
+                                each -> each.acknowledged(written.getResult().getRevision()))));
+        // Local reads go to all nodes in turn, the others to the leader.
+        ReadLevel level = writes % 2 == 0 ? ReadLevel.READ_LEVEL_LOCAL : ReadLevel.READ_LEVEL_LINEARIZABLE;
+        ListShardsRequest read = ListShardsRequest.newBuilder()
+                .setNamespace(name)
+                .setRead(ReadOptions.newBuilder().setLevel(level))
+                .build();
+        call("a read", () -> client.callAsync(ShardServiceGrpc.getListShardsMethod(), read));
+    }
+
+    private void call(String what, Supplier<CompletableFuture<?>> call) {
+        long fromNanos = System.nanoTime();
+        callsInFlight.incrementAndGet();
+        var unused = call.get().whenComplete((answer, failure) -> {
+            calls.incrementAndGet();
+            if (failure == null) {
+                waited(what, fromNanos);
+            } else {
+                trouble("client-failed", what + ": " + failure.getMessage());
+            }
+            callsInFlight.decrementAndGet();
+        });
+    }
+
+    private void waited(String what, long fromNanos) {
+        long toNanos = System.nanoTime();
+        if (recording && toNanos - fromNanos > RECORDED_NANOS) {
+            JsonObject value = new JsonObject();
+            value.addProperty("what", what);
+            value.addProperty("from", fromNanos);
+            value.addProperty("to", toNanos);
+            history.append(name, EventType.INFO, "client-waited", null, value);
+        }
+    }
+
+    private void trouble(String f, String what) {
+        if (recording) {
+            history.append(name, EventType.INFO, f, null, new JsonPrimitive(what));
+        }
+    }
+
+    /** Makes no more calls. */
+    public void stopWorking() {
+        timer.shutdown();
+    }
+
+    /** Whether all calls have ended, and all writes have arrived. */
+    public boolean isIdle() {
+        return timer.isTerminated()
+                && callsInFlight.get() == 0
+                && arrivals.stream().allMatch(Arrivals::isComplete);
+    }
+
+    /** Records the end. Nothing counts after it. */
+    public void finish() {
+        if (!isIdle()) {
+            trouble("client-failed", "a call has not ended, or a write has not arrived");
+        }
+        recording = false;
+        JsonObject value = new JsonObject();
+        value.addProperty("calls", calls.get());
+        value.addProperty("events", events.get());
+        history.append(name, EventType.INFO, "client-end", null, value);
+    }
+
+    @Override
+    public void close() {
+        recording = false;
+        timer.shutdownNow();
+        leader.close();
+        registration.close();
+        client.close();
+    }
+
+    private final class Losses implements ServiceRegistration.Listener, ShardHandler {
+        @Override
+        public void lost(String reason) {
+            trouble("client-lost", "its registration: " + reason);
+        }
+
+        @Override
+        public void acquired(OwnedShard shard) {}
+
+        @Override
+        public CompletionStage<?> released(OwnedShard shard) {
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public void lost(OwnedShard shard) {
+            trouble("client-lost", "shard " + shard.id());
+        }
+    }
+
+    /** Measures the time from the acknowledgement of a write until one informer has seen it. */
+    private final class Arrivals implements InformerHandler<Shard> {
+        /** When the writes that have not arrived yet were acknowledged, by revision. */
+        private final TreeMap<Long, Long> awaited = new TreeMap<>();
+
+        private long seen;
+
+        synchronized void acknowledged(long revision) {
+            if (revision > seen) {
+                awaited.put(revision, System.nanoTime());
+            }
+        }
+
+        synchronized boolean isComplete() {
+            return awaited.isEmpty();
+        }
+
+        @Override
+        public void added(String shard, Shard record) {
+            updated(shard, record, record);
+        }
+
+        @Override
+        public synchronized void updated(String shard, Shard before, Shard after) {
+            events.incrementAndGet();
+            seen = after.getMeta().getModRevision();
+            Map<Long, Long> arrived = awaited.headMap(seen, true);
+            arrived.values().forEach(fromNanos -> waited("an event", fromNanos));
+            arrived.clear();
+        }
+    }
+}

@@ -1,0 +1,145 @@
+package io.meshkit.jepsen.nemesis;
+
+import com.google.gson.JsonObject;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.jepsen.cluster.Cluster;
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.os.Capability;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.WhoAmIRequest;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * One fault of the leader or of a follower, such as {@code pause:leader}. For the leader it also measures the election,
+ * which the availability checker allows for.
+ */
+record RoleNemesis(Kind kind, boolean ofLeader) implements Nemesis {
+    private static final Duration READY_LIMIT = Duration.ofSeconds(60);
+    private static final Duration STOP_LIMIT = Duration.ofSeconds(40);
+    private static final CallSettings ASKING = CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(1));
+    private static final long ASK_PAUSE_MS = 20;
+
+    enum Kind {
+        /** SIGKILL, and a start at the end. */
+        KILL,
+        /** SIGTERM, and a start at the end. */
+        STOP,
+        /** SIGTERM, and a start as soon as the process has ended. */
+        RESTART,
+        /** SIGSTOP, and SIGCONT at the end. */
+        PAUSE,
+        /** All packets from and to the node are dropped, including those of clients. */
+        ISOLATE
+    }
+
+    static Optional<Nemesis> named(String name) {
+        for (Kind kind : Kind.values()) {
+            for (Nemesis each : List.of(new RoleNemesis(kind, true), new RoleNemesis(kind, false))) {
+                if (each.name().equals(name)) {
+                    return Optional.of(each);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    @Override
+    public String name() {
+        return kind.name().toLowerCase(Locale.ROOT) + (ofLeader ? ":leader" : ":follower");
+    }
+
+    @Override
+    public Set<Capability> needs() {
+        return kind == Kind.ISOLATE ? Set.of(Capability.VETH, Capability.NFTABLES) : Set.of();
+    }
+
+    @Override
+    public Injection inject(Arena arena) throws IOException, InterruptedException {
+        Cluster cluster = arena.cluster();
+        String leader = Cluster.leader(cluster.awaitReady(READY_LIMIT));
+        List<Node> candidates = cluster.nodes().stream()
+                .filter(node -> node.id().equals(leader) == ofLeader)
+                .toList();
+        if (candidates.isEmpty()) {
+            throw new IOException("there is no leader for " + name());
+        }
+        Node victim = candidates.get(arena.random().nextInt(candidates.size()));
+        long atNanos = System.nanoTime();
+        Evidence.Healer healer = begin(arena, victim);
+        JsonObject value = new JsonObject();
+        value.addProperty("node", victim.id());
+        value.addProperty("at", atNanos);
+        String target = victim.id();
+        if (ofLeader) {
+            awaitOtherLeader(cluster, victim.id());
+            long electedNanos = System.nanoTime();
+            value.addProperty("elected", electedNanos);
+            target += ", replaced after " + TimeUnit.NANOSECONDS.toMillis(electedNanos - atNanos) + " ms";
+        }
+        if (kind == Kind.RESTART) {
+            var evidence = healer.heal();
+            return Evidence.injection(target, value, () -> evidence);
+        }
+        return Evidence.injection(target, value, healer);
+    }
+
+    private Evidence.Healer begin(Arena arena, Node victim) throws IOException, InterruptedException {
+        return switch (kind) {
+            case KILL -> {
+                boolean killed = victim.kill();
+                yield () -> {
+                    victim.start();
+                    return Evidence.of("ended by SIGKILL", killed ? 1 : 0);
+                };
+            }
+            case STOP, RESTART -> {
+                victim.beginStop();
+                yield () -> {
+                    boolean clean = victim.finishStop(STOP_LIMIT);
+                    victim.start();
+                    return Evidence.of("ended by SIGTERM", clean ? 1 : 0);
+                };
+            }
+            case PAUSE -> PauseNemesis.pause(victim);
+            case ISOLATE -> {
+                long before = arena.network().isolated();
+                arena.network().isolate(Set.of(victim.id()));
+                yield () -> {
+                    long dropped = arena.network().isolated() - before;
+                    arena.network().isolate(Set.of());
+                    return Evidence.of("packets dropped", dropped);
+                };
+            }
+        };
+    }
+
+    /** Returns when another member says that it leads, or at the limit; the clients' failures then show the rest. */
+    private static void awaitOtherLeader(Cluster cluster, String former) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (System.nanoTime() - startNanos < READY_LIMIT.toNanos()) {
+            if (cluster.ids().stream().anyMatch(id -> !id.equals(former) && leads(cluster, id))) {
+                return;
+            }
+            Thread.sleep(ASK_PAUSE_MS);
+        }
+    }
+
+    private static boolean leads(Cluster cluster, String id) {
+        try {
+            // Unlike the status, this never waits for the quorum.
+            return cluster.operator()
+                    .call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), ASKING.withNode(id))
+                    .getLeader()
+                    .equals(id);
+        } catch (RegistryException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.meshkit.jepsen.run;
+
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.TransportMode;
+import io.meshkit.jepsen.application.BusyApplication;
+import io.meshkit.jepsen.cluster.Cluster;
+import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.v1.MutationOptions;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+
+/** The applications of the workload {@code client}: one on each transport. Thread: one. */
+final class BusyApplications implements AutoCloseable {
+    private static final int SHARDS = 64;
+    private static final Duration LIMIT = Duration.ofSeconds(60);
+    private static final long PAUSE_MS = 50;
+
+    private final List<BusyApplication> running = new ArrayList<>();
+
+    /** Starts them, and waits until they work. */
+    void start(Cluster cluster, HistoryWriter history) throws IOException, InterruptedException {
+        cluster.operator().shards().create(BusyApplication.NAMESPACE, SHARDS, MutationOptions.getDefaultInstance());
+        for (TransportMode transport : TransportMode.values()) {
+            MeshKitClient client =
+                    cluster.context().toBuilder().transport(transport).build();
+            running.add(new BusyApplication("application-" + transport.label(), client, history));
+        }
+        if (!await(BusyApplication::isReady)) {
+            throw new IOException("the applications did not get their leases and shards");
+        }
+    }
+
+    void record() {
+        running.forEach(BusyApplication::record);
+    }
+
+    void finish() throws InterruptedException {
+        running.forEach(BusyApplication::stopWorking);
+        await(BusyApplication::isIdle);
+        running.forEach(BusyApplication::finish);
+        close();
+    }
+
+    private boolean await(Predicate<BusyApplication> condition) throws InterruptedException {
+        long startNanos = System.nanoTime();
+        while (!running.stream().allMatch(condition)) {
+            if (System.nanoTime() - startNanos > LIMIT.toNanos()) {
+                return false;
+            }
+            Thread.sleep(PAUSE_MS);
+        }
+        return true;
+    }
+
+    @Override
+    public void close() {
+        running.forEach(BusyApplication::close);
+        running.clear();
+    }
+}
