@@ -23,6 +23,7 @@ import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.WatchPeersRequest;
@@ -248,16 +249,12 @@ class ApplicationAccessIT {
             assertFails(ErrorCode.FORBIDDEN, () -> shop.peers().register(peer("payments-1", "shop"), TTL, replacing));
             assertFails(
                     ErrorCode.FORBIDDEN,
-                    () -> shop.peers()
-                            .list(ListPeersRequest.newBuilder()
-                                    .setRole("billing")
-                                    .build())
-                            .toList());
+                    () -> shop.call(
+                            PeerServiceGrpc.getListPeersMethod(),
+                            ListPeersRequest.newBuilder().setRole("billing").build()));
             assertFails(
                     ErrorCode.FORBIDDEN,
-                    () -> shop.peers()
-                            .list(ListPeersRequest.getDefaultInstance())
-                            .toList());
+                    () -> shop.call(PeerServiceGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance()));
             assertFails(ErrorCode.NOT_FOUND, () -> shop.peers().get("gone"));
         }
         assertThat(cli.run(

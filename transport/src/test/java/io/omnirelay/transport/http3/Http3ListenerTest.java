@@ -7,6 +7,7 @@ import io.omnirelay.transport.Await;
 import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.UnusedPort;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.URI;
@@ -246,7 +247,7 @@ class Http3ListenerTest {
 
     @Test
     void udpPortTaken_serverGoesOnWithoutHttp3() throws Exception {
-        try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"));
+        try (DatagramSocket taken = new DatagramSocket(UnusedPort.find(), InetAddress.getByName("127.0.0.1"));
                 LibraryFixture own = new LibraryFixture(TransportLimits.defaults(), taken.getLocalPort());
                 HttpClient client = HttpClient.newBuilder()
                         .sslContext(TestPki.sslContext(false))
