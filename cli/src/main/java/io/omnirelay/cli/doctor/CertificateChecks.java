@@ -101,7 +101,7 @@ public final class CertificateChecks {
                                 each.subject(),
                                 each.found(now),
                                 "add a new one to every file that has it, issue certificates by that, then take the old"
-                                        + " one out: \"To change a CA\" in docs/operations.md"))
+                                        + " one out: \"To change a CA\" in docs/certificates.md"))
                         .toList(),
                 first(distinct).map(each -> Check.AUTHORITY.well(each.subject(), each.found(now))));
     }

@@ -3,7 +3,7 @@ package io.omnirelay.cli.quorum;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The flags of a node's JVM; docs/performance.md has the reason for each. The launcher script has the same. */
+/** The flags of a node's JVM; docs/tuning.md has the reason for each. The launcher script has the same. */
 final class NodeFlags {
     static final List<String> EVERYWHERE = List.of(
             "-Xms128m",

@@ -32,7 +32,7 @@ class SettingsReferenceTest {
             the later wins.
 
             A change of the file takes effect while the server runs, if *reload* says `yes`; else it waits for a
-            [restart](operations.md#changing-settings).
+            [restart](changing-settings.md).
 
             | key | default | bounds | reload | meaning |
             |---|---|---|---|---|

@@ -54,12 +54,18 @@ class MetricFamiliesTest {
                 .isEqualTo(wanted);
     }
 
+    @ParameterizedTest
+    @MethodSource("families")
+    void page_listsEveryMetric(MetricFamily family) {
+        assertThat(page()).contains(row(family));
+    }
+
     private static String page() {
         return """
                 # Metrics of a server
 
-                Made from the table of metrics; `MetricFamiliesTest` keeps the two the same. Every node answers `GET /metrics` in
-                Prometheus's text format, with `mesh.observe`. [operations.md](operations.md#monitoring) has the configuration of Prometheus,
+                This page is generated from the table of metrics by `MetricFamiliesTest`. Every node serves `GET /metrics` in
+                Prometheus's text format to callers with the scope `mesh.observe`. [Monitoring](monitoring.md#metrics-and-alerts) has the configuration of Prometheus,
                 alerts and dashboards.
 
                 - Times are in seconds and sizes in bytes; the name says so.
@@ -75,6 +81,8 @@ class MetricFamiliesTest {
                 + section("Raft", RaftFamilies.ALL)
                 + section("Records, disk, leases, shards and watches", StateFamilies.ALL)
                 + section("Regions", RegionFamilies.ALL)
+                + section("Services, xDS and DNS", DiscoveryFamilies.ALL)
+                + section("Probes and experiments", ProbeFamilies.ALL)
                 + section("Calls, access, certificates and transport", CallFamilies.ALL);
     }
 
