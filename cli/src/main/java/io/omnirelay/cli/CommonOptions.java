@@ -2,7 +2,7 @@ package io.omnirelay.cli;
 
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.mesh.GlobalOptions;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Streams;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
@@ -64,7 +64,7 @@ final class CommonOptions {
     private static List<String> without(@Nullable Object user) {
         AnnotatedElement element =
                 user instanceof AnnotatedElement method ? method : user == null ? null : user.getClass();
-        Without without = element == null ? null : element.getAnnotation(Without.class);
+        IgnoredOptions without = element == null ? null : element.getAnnotation(IgnoredOptions.class);
         return without == null ? List.of() : List.of(without.value());
     }
 

@@ -73,7 +73,7 @@ public record Installation(String java, String classPath, Optional<Path> home) {
     }
 
     /** JVM flags by which another program of the distribution finds its home and its caches. */
-    public List<String> whereabouts() {
+    public List<String> pathProperties() {
         return home.map(Path::toAbsolutePath)
                 .map(directory -> List.of("-Domnirelay.home=" + directory, "-Domnirelay.aot=" + caches(directory)))
                 .orElse(List.of());

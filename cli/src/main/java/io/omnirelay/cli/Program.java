@@ -76,7 +76,7 @@ record Program(String name, String description, String mainClass, String options
 
     /** The nodes that it starts get the cache, as those of {@code quorum up} do. */
     List<String> command(Installation installation, List<String> arguments, Map<String, String> environment) {
-        List<String> flags = new ArrayList<>(installation.whereabouts());
+        List<String> flags = new ArrayList<>(installation.pathProperties());
         if (STARTING_NODES.contains(name)) {
             installation
                     .aotCache(Installation.SERVER)

@@ -15,7 +15,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** A real node in this JVM. It is in the server's package, because only there can a node be started without a process. */
 public final class EmbeddedNode implements AutoCloseable {
     private final List<String> halts = new CopyOnWriteArrayList<>();
-    private final NodeLives node;
+    private final NodeSupervisor node;
 
     /** Returns when the node listens. */
     public EmbeddedNode(Path config) throws Exception {
@@ -23,7 +23,7 @@ public final class EmbeddedNode implements AutoCloseable {
         ServerHook hook = new ServerHook() {};
         ConfigSources sources = new ConfigSources(config, null, Map.of(), List.of());
         LiveConfig live = new LiveConfig(Loaded.from(sources, clock.instant()).config());
-        node = NodeLives.start(
+        node = NodeSupervisor.start(
                 live,
                 Reloader.none(live, clock),
                 "test",

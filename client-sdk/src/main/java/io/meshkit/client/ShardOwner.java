@@ -11,7 +11,7 @@ import io.meshkit.client.internal.shards.ShardClaims;
 import io.meshkit.client.internal.shards.ShardFeed;
 import io.meshkit.client.internal.shards.ShardSlots;
 import io.meshkit.client.internal.shards.Steps;
-import io.meshkit.client.internal.shards.SureCalls;
+import io.meshkit.client.internal.shards.IdempotentRetry;
 import io.meshkit.client.internal.shards.WorkerLease;
 import io.meshkit.client.internal.threads.Callbacks;
 import io.meshkit.v1.ListWorkersRequest;
@@ -112,7 +112,7 @@ public final class ShardOwner implements AutoCloseable {
         this.listening = new Callbacks(context.callbacks()).inOrder();
         this.steps = new Steps(context);
         this.threads = new HandlerThreads(context.callbacks(), context::later);
-        SureCalls calls = new SureCalls(context, steps, options.leaseTtl());
+        IdempotentRetry calls = new IdempotentRetry(context, steps, options.leaseTtl());
         ShardClaims claims = new ShardClaims(steps, calls, namespace, peer.peerId());
         this.lease = new WorkerLease(
                 context, steps, calls, worker, options.leaseTtl(), peer::onceRegistered, new LeaseEvents());

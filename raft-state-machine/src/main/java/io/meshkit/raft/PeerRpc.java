@@ -25,7 +25,7 @@ public interface PeerRpc extends MemberTerms {
      * @return why the member considers that directory an old copy; empty if it does not, and will remember this start.
      *     Fails if the member does not answer within the timeout
      */
-    default CompletableFuture<Optional<String>> greet(NodeId member, Starts starts, long timeoutMs) {
+    default CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 

@@ -28,5 +28,5 @@ public record RaftTls(Path certificateChain, Path privateKey, Path certificateAu
      *
      * @param standing checked on open connections; on those that other members have opened, with every message
      */
-    public record Live(KeyManager keys, TrustManager trust, PeerStanding standing) {}
+    public record Live(KeyManager keys, TrustManager trust, RevocationCheck standing) {}
 }

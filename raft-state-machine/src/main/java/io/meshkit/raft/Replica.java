@@ -43,7 +43,7 @@ public interface Replica extends AutoCloseable {
      * @return why this member considers the directory an old copy; empty if it does not, and has recorded the start
      *     durably
      */
-    default Optional<String> greeted(NodeId member, Starts starts) {
+    default Optional<String> greeted(NodeId member, Incarnations starts) {
         return Optional.empty();
     }
 

@@ -2,7 +2,7 @@ package io.meshkit.domain;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.domain.query.Past;
+import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.v1.AssignShardRequest;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.DeleteShardRequest;
@@ -128,7 +128,7 @@ class PagingTest {
     void cursor_afterTooManyChanges_isCompacted() {
         ListPeersResponse first = registry.query(
                 ListPeersRequest.newBuilder().setPage(page(1, "")).build(), ListPeersResponse.class);
-        for (int i = 0; i < Past.REVISIONS_MAX + 1; i++) {
+        for (int i = 0; i < HistoricalView.REVISIONS_MAX + 1; i++) {
             assign("sa", i % 2 == 0 ? "two" : "one");
         }
         ErrorDetail error = registry.refused(ListPeersRequest.newBuilder()

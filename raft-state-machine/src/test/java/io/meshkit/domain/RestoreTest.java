@@ -11,7 +11,7 @@ import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RowKeys;
 import io.meshkit.domain.kernel.Tables;
-import io.meshkit.domain.query.Past;
+import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
@@ -95,7 +95,7 @@ class RestoreTest {
         assertThat(target.mutate(Make.register("p")).code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(target.dryRun(Make.register("p")).code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(StateMeta.incomplete(target.store)).isPresent();
-        assertThat(Past.at(target.store, StateMeta.revision(target.store))).isInstanceOf(Past.Seen.Gone.class);
+        assertThat(HistoricalView.at(target.store, StateMeta.revision(target.store))).isInstanceOf(HistoricalView.Seen.Gone.class);
 
         finish(target, 0);
         assertThat(target.mutate(Make.register("p")).error()).isNull();

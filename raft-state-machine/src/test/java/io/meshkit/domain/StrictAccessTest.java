@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.access.WaysIn;
+import io.meshkit.domain.access.AdminAccess;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.Times;
 import io.meshkit.options.Scope;
@@ -281,13 +281,13 @@ class StrictAccessTest {
     }
 
     private long until() {
-        return WaysIn.until(registry.store, registry.nowMs);
+        return AdminAccess.until(registry.store, registry.nowMs);
     }
 
     @Test
     void lastWayIn_isACredentialToo_whateverTakesItAway() {
         String certificate = bind(ADMIN);
-        assertThat(until()).isEqualTo(WaysIn.LASTING);
+        assertThat(until()).isEqualTo(AdminAccess.LASTING);
         bind("ann");
         assertThat(error(ROOT, revoke(certificate)).getMessage())
                 .isEqualTo("without binding " + certificate
@@ -315,7 +315,7 @@ class StrictAccessTest {
                 RevokeTokenBatchRequest.newBuilder().setBatchId("b").build();
         assertThat(code(ROOT, batch)).isEqualTo(ErrorCode.PRECONDITION_FAILED);
         assertThat(code(ROOT, batch.toBuilder().setForce(true).build())).isNull();
-        assertThat(until()).isEqualTo(WaysIn.NONE);
+        assertThat(until()).isEqualTo(AdminAccess.NONE);
     }
 
     @Test
@@ -339,14 +339,14 @@ class StrictAccessTest {
                 .build();
         registry.mutate(ROOT, boss);
         assertThat(grant(role("boss").setGroup("bosses")).error()).isNull();
-        assertThat(until()).isEqualTo(WaysIn.NONE);
+        assertThat(until()).isEqualTo(AdminAccess.NONE);
         registry.mutate(
                 ROOT,
                 token("t-narrow", "x", TimeUnit.DAYS.toMillis(60)).toBuilder()
                         .addGroups("bosses")
                         .setScopeMax(Scope.SCOPE_READ)
                         .build());
-        assertThat(until()).isEqualTo(WaysIn.NONE);
+        assertThat(until()).isEqualTo(AdminAccess.NONE);
         registry.mutate(
                 ROOT,
                 token("t-wide", "x", TimeUnit.DAYS.toMillis(60)).toBuilder()
@@ -374,11 +374,11 @@ class StrictAccessTest {
                 .as("nobody can ask for it")
                 .isEqualTo(ErrorCode.FORBIDDEN);
         registry.apply(Commands.ofSystem(seed, "meshkit:upkeep"));
-        assertThat(until()).as("a second seed").isEqualTo(WaysIn.NONE);
+        assertThat(until()).as("a second seed").isEqualTo(AdminAccess.NONE);
 
         registry.apply(Commands.ofSystem(seed.toBuilder().setRestore(true).build(), "meshkit:upkeep"));
 
-        assertThat(until()).isEqualTo(WaysIn.LASTING);
+        assertThat(until()).isEqualTo(AdminAccess.LASTING);
         Caller back = new Caller(
                 "back", Credential.newBuilder().setMethod("token").setId("s-1").build());
         assertThat(code(back, revoke(bind("somebody")))).isNull();

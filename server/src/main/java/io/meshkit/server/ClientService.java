@@ -9,7 +9,7 @@ import io.meshkit.server.access.Authenticator;
 import io.meshkit.server.access.DenialRecorder;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.access.Rights;
-import io.meshkit.server.access.SecondLook;
+import io.meshkit.server.access.AuthRecheck;
 import io.meshkit.server.access.TokenUseRecorder;
 import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.admission.Admission;
@@ -117,7 +117,7 @@ final class ClientService {
             NodeContext node,
             ClientState clients,
             NodeAnswers answers,
-            Others others,
+            MemberClients others,
             Reloader reloader,
             FatalHandler lives,
             Supplier<Map<String, Number>> replicaMetrics)
@@ -125,7 +125,7 @@ final class ClientService {
         new ClientService(node, clients, answers, reloader, replicaMetrics).start(others, lives);
     }
 
-    private void start(Others others, FatalHandler lives) throws ConfigException, IOException {
+    private void start(MemberClients others, FatalHandler lives) throws ConfigException, IOException {
         node.closing().add("lessor", LessorThread.start(clients.lessor()));
         node.closing().add("rebalancer", clients.rebalancer().start());
         node.closing()
@@ -180,7 +180,7 @@ final class ClientService {
         Authenticator authenticator = new Authenticator(
                 credentials.providers(),
                 clients.access(),
-                new SecondLook(
+                new AuthRecheck(
                         answers.readiness()::requireAccepting,
                         ms -> credentials.awaitKeys(ms) | caughtUp(answers.barrier(), ms),
                         System::nanoTime),
@@ -288,7 +288,7 @@ final class ClientService {
                 node.version());
     }
 
-    private NodeVerbs nodeVerbs(Others others, Reads reads, Admission admission, ServiceStatuses services) {
+    private NodeVerbs nodeVerbs(MemberClients others, Reads reads, Admission admission, ServiceStatuses services) {
         return new NodeVerbs(
                 replica,
                 answers.status(),

@@ -8,7 +8,7 @@ import io.meshkit.server.node.GrpcLeaseCalls;
 import io.meshkit.server.node.GrpcPeerRpc;
 import io.meshkit.server.node.MemberChannels;
 import io.meshkit.server.node.MemberTls;
-import io.meshkit.server.node.NodeStanding;
+import io.meshkit.server.node.MemberRevocationCheck;
 import io.meshkit.server.node.RaftReconnect;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -20,12 +20,12 @@ import org.slf4j.LoggerFactory;
  * needs all this to start; {@link #follow} then lets its state decide about addresses and certificates.
  */
 record MemberLinks(
-        NodeStanding standing, MemberTls tls, MemberDirectory directory, MemberChannels channels, GrpcPeerRpc calls) {
+        MemberRevocationCheck standing, MemberTls tls, MemberDirectory directory, MemberChannels channels, GrpcPeerRpc calls) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
 
     static MemberLinks open(NodeContext node) throws IOException {
         ServerConfig config = node.config();
-        NodeStanding standing = new NodeStanding(config.spiffeId(""), node.disturbance());
+        MemberRevocationCheck standing = new MemberRevocationCheck(config.spiffeId(""), node.disturbance());
         MemberTls tls = MemberTls.open(config, standing);
         node.measure(node.certificates().watch("members", MemberTls.files(config), true, tls::use));
         MemberDirectory directory = new MemberDirectory(config);
@@ -44,8 +44,8 @@ record MemberLinks(
     }
 
     /** What the node asks of the other members. */
-    Others others() {
-        return new Others(calls, calls, calls, new GrpcLeaseCalls(channels));
+    MemberClients others() {
+        return new MemberClients(calls, calls, calls, new GrpcLeaseCalls(channels));
     }
 
     /** From now on the replica's state says who the members are and whose certificates hold. */

@@ -87,9 +87,9 @@ final class MemoryNode implements AutoCloseable {
         directory.attach(replica);
         ClientState clients = ClientState.of(node, replica, entries);
         NodeAnswers answers =
-                NodeAnswers.over(replica, node, clients, directory, Nobody.OTHERS, node.diskGate(), Optional::empty);
+                NodeAnswers.over(replica, node, clients, directory, NoMemberClients.OTHERS, node.diskGate(), Optional::empty);
         ClientService.start(
-                node, clients, answers, Nobody.OTHERS, Reloader.none(node.live(), clock), FatalHandler.HALT, Map::of);
+                node, clients, answers, NoMemberClients.OTHERS, Reloader.none(node.live(), clock), FatalHandler.HALT, Map::of);
         return new MemoryNode(closing, clock, replica, clients, answers);
     }
 

@@ -49,7 +49,7 @@ record NodeAnswers(
             NodeContext node,
             ClientState clients,
             MemberDirectory directory,
-            Others others,
+            MemberClients others,
             DiskGate disk,
             Supplier<Optional<String>> trouble) {
         LeaderRetry retry = new LeaderRetry(

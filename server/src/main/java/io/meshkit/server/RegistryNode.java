@@ -86,7 +86,7 @@ final class RegistryNode implements AutoCloseable {
         // Only its owner may read it: it holds the quorum's key and the hashes of all tokens.
         start.run("environment", () -> {
             SecretFiles.createDirectories(config.dataDirectory());
-            LOG.info("runs on {}", Surroundings.describe(config.dataDirectory()));
+            LOG.info("runs on {}", RuntimeInfo.describe(config.dataDirectory()));
         });
         MemberLinks members = start.step("certificates", () -> {
             // Read again when the ports open; a wrong one is reported before this member takes part in anything.

@@ -99,7 +99,7 @@ public final class RegistryServer {
         try {
             LiveConfig live = new LiveConfig(loaded.config());
             Reloader reloader = new Reloader(sources, loaded.values(), live, clock);
-            NodeLives node = NodeLives.start(live, reloader, version(), clock, start, hook, FatalHandler.HALT);
+            NodeSupervisor node = NodeSupervisor.start(live, reloader, version(), clock, start, hook, FatalHandler.HALT);
             reloader.start();
             closeOnSignal(node, reloader, hook, () -> live.get().limits().shutdownTimeoutMs());
             return 0;
@@ -132,7 +132,7 @@ public final class RegistryServer {
 
     /** Starts a thread that keeps the process alive until the node has been closed after a signal. */
     private static void closeOnSignal(
-            NodeLives node, Reloader reloader, ServerHook hook, LongSupplier shutdownTimeoutMs) {
+            NodeSupervisor node, Reloader reloader, ServerHook hook, LongSupplier shutdownTimeoutMs) {
         CountDownLatch stopped = new CountDownLatch(1);
         Runtime.getRuntime()
                 .addShutdownHook(new Thread(

@@ -26,7 +26,7 @@ public final class InJvmNode implements TestNode {
 
     private final AtomicReference<@Nullable AssertionError> failure = new AtomicReference<>();
     private final Thread starter;
-    private volatile @Nullable NodeLives node;
+    private volatile @Nullable NodeSupervisor node;
     private volatile boolean closed;
 
     private InJvmNode(ConfigSources sources, NodeClock clock) {
@@ -51,7 +51,7 @@ public final class InJvmNode implements TestNode {
             LiveConfig live =
                     new LiveConfig(Loaded.from(sources, clock.instant()).config());
             StartSequence start = new StartSequence(System::nanoTime, hook);
-            node = NodeLives.start(live, Reloader.none(live, clock), "test", clock, start, hook, new Failures());
+            node = NodeSupervisor.start(live, Reloader.none(live, clock), "test", clock, start, hook, new Failures());
         } catch (ConfigException | StartupException | RuntimeException e) {
             fail("the node cannot start", e);
         }
@@ -96,7 +96,7 @@ public final class InJvmNode implements TestNode {
         if (!starter.join(START_LIMIT)) {
             throw new AssertionError("the start of the node has not ended");
         }
-        NodeLives started = node;
+        NodeSupervisor started = node;
         if (started != null) {
             started.close();
         }

@@ -115,7 +115,7 @@ class StartSequenceTest {
                 lived.countDown();
             }
         };
-        Pulse.Patient patient = new Pulse.Patient() {
+        LivenessReporter.Patient patient = new LivenessReporter.Patient() {
             @Override
             public boolean isReady() {
                 return ready.get();
@@ -129,8 +129,8 @@ class StartSequenceTest {
                 }
             }
         };
-        try (Pulse pulse = new Pulse(patient, listening)) {
-            pulse.started(new StartSequence(System::nanoTime, listening));
+        try (LivenessReporter livenessReporter = new LivenessReporter(patient, listening)) {
+            livenessReporter.started(new StartSequence(System::nanoTime, listening));
             asked.await();
             assertThat(lived.getCount()).isEqualTo(1);
             assertThat(readied.getCount()).isEqualTo(1);

@@ -3,11 +3,11 @@ package io.omnirelay.cli.console;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.Interrupt;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.FileTrouble;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
             "Opens the console in your browser, with your rights.",
             "Also serves curl and other programs on this machine, until you press Ctrl-C."
         })
-@Without({"--output", "--json", "--timeout", "--consistency", "--transport", "--verbose"})
+@IgnoredOptions({"--output", "--json", "--timeout", "--consistency", "--transport", "--verbose"})
 public final class ConsoleCommand implements Callable<Integer> {
     private final Streams streams;
 
@@ -47,7 +47,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         if (port < 0 || port > 65_535) {
             throw RegistryException.of(ErrorCode.INVALID_REQUEST, "--port is no port: " + port, "Give 1 to 65535.");
         }
-        MeantQuorum meant = MeantQuorum.of(global.context(), streams);
+        ContextResolver meant = ContextResolver.of(global.context(), streams);
         ClientContext context = Session.load(meant.readable());
         meant.tell(streams);
         CountDownLatch interrupted = new CountDownLatch(1);

@@ -33,7 +33,7 @@ final class AccessCommand {
     @ParentCommand
     MeshCommand mesh;
 
-    @Without("--consistency")
+    @IgnoredOptions("--consistency")
     @Command(description = "Shows as whom the quorum knows you, by which credential, and your bindings.")
     int whoami() {
         return mesh.view(
@@ -42,7 +42,7 @@ final class AccessCommand {
                 me -> AccessTexts.whoAmI(me, mesh.streams()));
     }
 
-    @Without("--consistency")
+    @IgnoredOptions("--consistency")
     @Command(description = "Shows everything that a principal has: what is bound to it by name, and its tokens.")
     int show(@Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL) String principal) {
         return new HolderCommands(mesh).show(principal);
@@ -56,7 +56,7 @@ final class AccessCommand {
         return new HolderCommands(mesh).end(principal, force, flags);
     }
 
-    @Without("--consistency")
+    @IgnoredOptions("--consistency")
     @Command(
             description = {
                 "Lists the principals and groups who may use a verb; needs mesh.admin.",

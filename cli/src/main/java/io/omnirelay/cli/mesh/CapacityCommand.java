@@ -9,7 +9,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh capacity}. */
 @Command(name = "capacity", description = "What a node holds and does, and how much it may.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class CapacityCommand implements Callable<Integer> {
 
     @ParentCommand

@@ -110,7 +110,7 @@ final class ConfigCommand {
                 flags);
     }
 
-    @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
     @Command(
             description = {
                 "Holds a server's configuration, or the defaults, against the transport policy; needs no quorum.",

@@ -27,7 +27,7 @@ final class FailoverRun {
     private final RegionSessions sessions;
     private final Session asked;
     private final Duration limit;
-    private final Patience patience;
+    private final Poller patience;
     private final PromoteRegionRequest request;
     private final ReplicationMutationResponse.Builder known = ReplicationMutationResponse.newBuilder();
     private MutationOptions options = MutationOptions.getDefaultInstance();
@@ -44,7 +44,7 @@ final class FailoverRun {
                 .deadline()
                 .plusSeconds(request.getPauseMax().getSeconds());
         // Its own limit would read as a refusal, so ours comes first.
-        this.patience = new Patience(mesh.streams(), limit.multipliedBy(10));
+        this.patience = new Poller(mesh.streams(), limit.multipliedBy(10));
     }
 
     /**
@@ -98,7 +98,7 @@ final class FailoverRun {
             }
             look();
             String text = "waiting for " + request.getRegion() + " to take over";
-            return hasEnded() ? Optional.empty() : Optional.of(new Patience.Missing(text, text));
+            return hasEnded() ? Optional.empty() : Optional.of(new Poller.Missing(text, text));
         });
         if (!hasEnded()) {
             throw RegistryException.of(

@@ -15,7 +15,7 @@ import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.ResumePeerRequest;
-import io.omnirelay.cli.mesh.Patience.Missing;
+import io.omnirelay.cli.mesh.Poller.Missing;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
 import java.io.BufferedReader;
@@ -45,7 +45,7 @@ final class FleetDrain {
     private final MutationFlags flags;
     private final Session session;
     private final Streams streams;
-    private final Patience patience;
+    private final Poller patience;
     private final PeerDrain drain;
     private final @Nullable OperatorScript script;
 
@@ -58,7 +58,7 @@ final class FleetDrain {
         this.flags = flags;
         this.session = session;
         this.streams = mesh.streams();
-        this.patience = new Patience(streams, mesh.global().timeout());
+        this.patience = new Poller(streams, mesh.global().timeout());
         this.drain = new PeerDrain(session, patience);
         this.script = fleet.exec == null ? null : new OperatorScript(fleet.exec, streams);
         this.run = fleet.run;

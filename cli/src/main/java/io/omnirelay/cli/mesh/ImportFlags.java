@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Options of every command that compares a file of records with the registry, and their common work. */
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class ImportFlags {
     private static final Duration RECORD_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 

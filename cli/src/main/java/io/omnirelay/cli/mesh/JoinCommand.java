@@ -36,7 +36,7 @@ import picocli.CommandLine.ParentCommand;
             "DIR gets workload.key, workload.pem, ca.pem, workload-ca.pem and client.yaml, all of mode 0600; then:",
             "  omnirelay mesh whoami --context DIR/client.yaml"
         })
-@Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+@IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent and the required options are set by picocli.
 final class JoinCommand implements Callable<Integer> {
     @ParentCommand

@@ -119,7 +119,7 @@ final class LeadersCommand {
                 flags);
     }
 
-    @Without("--consistency")
+    @IgnoredOptions("--consistency")
     @Command(description = "Keeps a lease alive once: that of a leader, of a candidate who waits, or of a peer.")
     int renew(@Parameters(paramLabel = "LEASE", description = "The lease's id.") long lease) {
         return mesh.show(

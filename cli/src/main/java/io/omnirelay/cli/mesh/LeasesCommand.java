@@ -17,7 +17,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class LeasesCommand {
 
     @ParentCommand

@@ -7,7 +7,7 @@ import io.omnirelay.cli.output.Streams;
 import picocli.CommandLine.Option;
 
 /** Options of every command that changes something. */
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class MutationFlags {
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")

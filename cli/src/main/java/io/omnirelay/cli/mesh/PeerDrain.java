@@ -18,7 +18,7 @@ import io.meshkit.v1.RebalanceServiceGrpc;
 import io.meshkit.v1.RebalanceStatus;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardServiceGrpc;
-import io.omnirelay.cli.mesh.Patience.Missing;
+import io.omnirelay.cli.mesh.Poller.Missing;
 import io.omnirelay.cli.output.Progress;
 import java.util.Collection;
 import java.util.List;
@@ -44,9 +44,9 @@ final class PeerDrain {
             PageRequest.newBuilder().setSize(500).build();
 
     private final Session session;
-    private final Patience patience;
+    private final Poller patience;
 
-    PeerDrain(Session session, Patience patience) {
+    PeerDrain(Session session, Poller patience) {
         this.session = session;
         this.patience = patience;
     }

@@ -218,7 +218,7 @@ final class PeersCommand {
         Streams streams = mesh.streams();
         flags.confirm("drain", id, streams);
         try (Session session = mesh.session()) {
-            Patience patience = new Patience(streams, mesh.global().timeout());
+            Poller patience = new Poller(streams, mesh.global().timeout());
             PeerDrain drain = new PeerDrain(session, patience);
             PeerMutationResponse response = drain.begin(id, flags.options());
             if (response.getPeer().getHandsOver() && !noWait && !flags.changesNothing()) {

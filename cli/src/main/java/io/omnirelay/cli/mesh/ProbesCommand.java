@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
         description = "The checks that the nodes (or --node) run on themselves.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class ProbesCommand {
     @ParentCommand

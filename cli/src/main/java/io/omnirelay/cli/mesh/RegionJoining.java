@@ -125,14 +125,14 @@ public final class RegionJoining {
      */
     public void awaitContact(String name, Session other, Duration silenceMax) {
         inContactAtNanos = System.nanoTime();
-        new Patience(streams, null).await(() -> {
+        new Poller(streams, null).await(() -> {
             GetReplicationStatusResponse theirs = Regions.status(other);
             String source = Regions.epoch(theirs.getOwn().getReplication()).getRegion();
             RegionStatus forth = Regions.seen(theirs, source);
             if (!forth.getReachable()) {
                 return silent(name, source, forth.getProblem(), silenceMax);
             }
-            Optional<Patience.Missing> copying = copying(theirs.getOwn());
+            Optional<Poller.Missing> copying = copying(theirs.getOwn());
             if (copying.isPresent()) {
                 inContactAtNanos = System.nanoTime();
                 return copying;
@@ -143,16 +143,16 @@ public final class RegionJoining {
     }
 
     /** Empty once the region holds the primary's records. */
-    static Optional<Patience.Missing> copying(RegionState own) {
+    static Optional<Poller.Missing> copying(RegionState own) {
         if (own.getRole() == RegionRole.REGION_ROLE_FOLLOWER || own.getRole() == RegionRole.REGION_ROLE_PRIMARY) {
             return Optional.empty();
         }
         String text = own.getRegion() + " is " + Names.of(own.getRole())
                 + (own.getTrouble().isEmpty() ? "" : ": " + own.getTrouble());
-        return Optional.of(new Patience.Missing(text, text));
+        return Optional.of(new Poller.Missing(text, text));
     }
 
-    private Optional<Patience.Missing> silent(String from, String to, String problem, Duration silenceMax) {
+    private Optional<Poller.Missing> silent(String from, String to, String problem, Duration silenceMax) {
         String text = from + " does not reach " + to + ": " + problem;
         if (System.nanoTime() - inContactAtNanos > silenceMax.toNanos()) {
             throw RegistryException.of(
@@ -161,6 +161,6 @@ public final class RegionJoining {
                     "The region is added and keeps trying. Each quorum must trust the other (omnirelay quorum link --trust),"
                             + " and reach it at the addresses of its client.yaml. Mend that, and repeat this command.");
         }
-        return Optional.of(new Patience.Missing("waiting until " + from + " reaches " + to, text));
+        return Optional.of(new Poller.Missing("waiting until " + from + " reaches " + to, text));
     }
 }

@@ -7,7 +7,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.Region;
 import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.output.FileTrouble;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,7 +26,7 @@ final class RegionSessions implements AutoCloseable {
     private static final Duration GLANCE = Duration.ofSeconds(3);
 
     private final MeshCommand mesh;
-    private final MeantQuorum meant;
+    private final ContextResolver meant;
     private final Optional<LocalRegions> local;
     private final Session home;
     private final Map<String, Session> others = new HashMap<>();
@@ -34,7 +34,7 @@ final class RegionSessions implements AutoCloseable {
 
     RegionSessions(MeshCommand mesh) {
         this.mesh = mesh;
-        this.meant = MeantQuorum.of(mesh.global().context(), mesh.streams());
+        this.meant = ContextResolver.of(mesh.global().context(), mesh.streams());
         this.local = LocalRegions.around(meant.directory());
         this.home = mesh.sessionOfOneRegion();
     }

@@ -59,7 +59,7 @@ final class Rejoining {
             }
             response = session.call(method, request, flags.options());
         }
-        new Patience(mesh.streams(), mesh.global().timeout())
+        new Poller(mesh.streams(), mesh.global().timeout())
                 .await(() -> RegionJoining.copying(Regions.status(session).getOwn()));
         return response;
     }

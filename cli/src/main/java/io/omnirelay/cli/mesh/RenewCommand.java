@@ -30,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
             "next time. From a timer: omnirelay mesh bootstrap renew DIR --if-due, at random times a few hours apart.",
             "Programs in Java do it by themselves: CertificateKeeper."
         })
-@Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+@IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
 final class RenewCommand implements Callable<Integer> {
     /** The part of a certificate's life after which it is due, as in the registry's hint: leaves time for retries. */

@@ -172,7 +172,7 @@ final class ReplicationCommand {
                 "6:This quorum takes part in no replication.",
                 "9:It does not answer."
             })
-    @Without("--consistency")
+    @IgnoredOptions("--consistency")
     int status(
             @Option(
                             names = {"-w", "--watch"},
@@ -203,7 +203,7 @@ final class ReplicationCommand {
             description = "Compares this region's records with each other region's, and names what differs.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {"0:All are equal.", "1:Records differ.", "9:A region could not be compared."})
-    @Without("--consistency")
+    @IgnoredOptions("--consistency")
     int verify() {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             VerifyReplicationResponse response =

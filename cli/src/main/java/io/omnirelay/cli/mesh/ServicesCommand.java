@@ -36,7 +36,7 @@ final class ServicesCommand {
     MeshCommand mesh;
 
     @Command(description = "Shows all services, roles included, their xDS clients, and what is wrong.")
-    @Without("--consistency")
+    @IgnoredOptions("--consistency")
     int status(@Parameters(paramLabel = "NAME", arity = "0..1", description = "Only this one.") @Nullable String name) {
         try (Session session = mesh.sessionOfOneRegion()) {
             GetServiceStatusResponse status = QuorumServiceStatus.ask(
@@ -61,7 +61,7 @@ final class ServicesCommand {
     @Command(
             description = "Prints the file with which an xDS client finds this quorum.",
             footer = {"", "The file names this context's credential: use the client's own context."})
-    @Without({"--consistency", "--node"})
+    @IgnoredOptions({"--consistency", "--node"})
     int bootstrap(
             @Parameters(paramLabel = "CLIENT", description = "grpc-java, grpc (other languages) or envoy.")
                     String client,

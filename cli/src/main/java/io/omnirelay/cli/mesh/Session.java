@@ -11,7 +11,7 @@ import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.client.TransportMode;
 import io.meshkit.v1.MutationOptions;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -81,7 +81,7 @@ public final class Session implements AutoCloseable {
             @Nullable String named,
             boolean followsPrimary) {
         CallSettings settings = global.settings(timeoutDefault);
-        MeantQuorum meant = MeantQuorum.of(named, streams);
+        ContextResolver meant = ContextResolver.of(named, streams);
         ClientContext context = load(meant.readable());
         meant.tell(streams);
         context.ambiguity().ifPresent(which -> {

@@ -172,7 +172,7 @@ final class SnapshotCommand {
         }
     }
 
-    @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
     @Command(description = "Lists the backups that can be restored, and their revisions. Warns of all others.")
     int list(@Parameters(paramLabel = "FILE|DIR") Path source) {
         try (BackupFolder folder = open(source)) {
@@ -193,7 +193,7 @@ final class SnapshotCommand {
         return 0;
     }
 
-    @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
     @Command(
             description = "Tells how old the newest backup is, and checks that it can be restored; for monitoring.",
             exitCodeListHeading = "Exit codes:%n",
@@ -237,7 +237,7 @@ final class SnapshotCommand {
         }
     }
 
-    @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
     @Command(
             description =
                     "Checks every backup, rebuilds the records, and compares them with the registry's content hash.",

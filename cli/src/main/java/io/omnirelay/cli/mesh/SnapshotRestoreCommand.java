@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code omnirelay mesh snapshot restore}. */
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 @Command(
         name = "restore",
         description = {

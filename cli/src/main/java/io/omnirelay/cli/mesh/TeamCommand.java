@@ -17,7 +17,7 @@ import io.meshkit.v1.Permission;
 import io.meshkit.v1.PutRoleRequest;
 import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.Role;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -130,7 +130,7 @@ final class TeamCommand implements Callable<Integer> {
     public Integer call() {
         checkOptions();
         Duration holds = life == null ? job.life : GlobalOptions.duration("--for", life);
-        ClientContext own = Session.load(MeantQuorum.of(access.mesh.global().context(), access.mesh.streams())
+        ClientContext own = Session.load(ContextResolver.of(access.mesh.global().context(), access.mesh.streams())
                 .readable());
         Path target = directory.toAbsolutePath().normalize();
         Path token = target.resolve("token");

@@ -24,7 +24,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class TransportCommand {
     private static final Table<NegotiatedCalls> CALLS = Table.<NegotiatedCalls>builder()
             .text("ENDPOINT", NegotiatedCalls::getEndpoint)

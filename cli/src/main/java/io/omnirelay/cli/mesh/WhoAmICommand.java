@@ -9,7 +9,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh whoami}. */
 @Command(name = "whoami", description = "Shows as whom the quorum knows you, and what you may do.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class WhoAmICommand implements Callable<Integer> {
 
     @ParentCommand

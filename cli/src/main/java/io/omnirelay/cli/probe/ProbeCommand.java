@@ -8,7 +8,7 @@ import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.Interrupt;
 import io.omnirelay.cli.mesh.ProbeTexts;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ public final class ProbeCommand {
     }
 
     @Command(description = "Runs the probes of a file until Ctrl-C, and follows changes of the file.")
-    @Without({"--consistency", "--node", "--timeout"})
+    @IgnoredOptions({"--consistency", "--node", "--timeout"})
     int run(
             @Option(names = "--config", paramLabel = "FILE", required = true, description = "probes.yaml.") Path config,
             @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
@@ -79,7 +79,7 @@ public final class ProbeCommand {
     }
 
     @Command(description = "Writes the report of a day or a week so far, as HTML and JSON, and names its page.")
-    @Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
     int report(
             @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
             @Option(names = "--day", paramLabel = "YYYY-MM-DD", description = "In UTC. Default: today.") @Nullable

@@ -11,7 +11,7 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.Finding;
@@ -20,7 +20,7 @@ import io.omnirelay.cli.doctor.Report;
 import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.Regions;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
@@ -51,7 +51,7 @@ import picocli.CommandLine.Option;
             "1:There is something to see to.",
             "9:The quorum does not serve."
         })
-@Without({"--consistency", "--node"})
+@IgnoredOptions({"--consistency", "--node"})
 public final class DoctorCommand implements Callable<Integer> {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
     private static final int WARNING = 1;
@@ -78,14 +78,14 @@ public final class DoctorCommand implements Callable<Integer> {
         QuorumCommand quorum = new QuorumCommand(streams);
         quorum.global = global;
         quorum.data = data;
-        MeantQuorum meant = quorum.meant();
+        ContextResolver meant = quorum.meant();
         Layout layout = Layout.of(meant.directory());
         boolean serves = true;
         if (Files.exists(meant.clientYaml())) {
             serves = members(quorum, layout);
             credential(meant);
         } else {
-            if (data == null && meant.by() != MeantQuorum.By.DEFAULT) {
+            if (data == null && meant.by() != ContextResolver.By.DEFAULT) {
                 var unused = meant.readable();
             }
             findings.add(Check.MAJORITY.unknown(
@@ -218,7 +218,7 @@ public final class DoctorCommand implements Callable<Integer> {
     }
 
     /** The certificate by which commands authenticate, and the authorities that they trust. */
-    private void credential(MeantQuorum meant) {
+    private void credential(ContextResolver meant) {
         ClientContext context = ClientContext.load(meant.clientYaml());
         if (context.certificate() != null) {
             findings.addAll(CertificateFiles.own(

@@ -3,8 +3,8 @@ package io.omnirelay.cli.quorum;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.MeantQuorum;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.ContextResolver;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -19,7 +19,7 @@ import picocli.CommandLine.ParentCommand;
         name = "down",
         description = "Stops the nodes of a quorum on this machine, or the one of --node. Their data stay.",
         footer = {"", "Of several regions it stops all; --data DIR/REGION stops one."})
-@Without({"--timeout", "--consistency", "--transport", "--verbose", "--json", "--output"})
+@IgnoredOptions({"--timeout", "--consistency", "--transport", "--verbose", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class DownCommand implements Callable<Integer> {
 
@@ -37,7 +37,7 @@ final class DownCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        MeantQuorum meant = quorum.meantHere();
+        ContextResolver meant = quorum.meantHere();
         Optional<LocalRegions> regions = meant.regions();
         if (regions.isPresent()) {
             int exitCode = 0;

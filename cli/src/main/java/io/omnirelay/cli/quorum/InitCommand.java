@@ -2,7 +2,7 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
             "Every node listens on PORT (HTTPS), +1 (gRPC), +2 (Raft), +3 (node to node) of its host.",
             "A node starts with: omnirelay server run --config DIR/node-N/server.yaml"
         })
-@Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
+@IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent and the hosts are set by picocli.
 final class InitCommand implements Callable<Integer> {
     private static final int BASE_PORT_MAX = 65_535 - NodeSpec.PORTS_PER_NODE + 1;

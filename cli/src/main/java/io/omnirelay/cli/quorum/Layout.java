@@ -1,7 +1,7 @@
 package io.omnirelay.cli.quorum;
 
 import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -16,7 +16,7 @@ record Layout(Path directory) {
         Path absolute = directory.toAbsolutePath();
         Path normal = absolute.normalize();
         // After a symbolic link, ".." is not the directory that the text suggests.
-        boolean other = Files.exists(absolute) && !MeantQuorum.isSame(normal, absolute);
+        boolean other = Files.exists(absolute) && !ContextResolver.isSame(normal, absolute);
         return new Layout(other ? absolute : normal);
     }
 

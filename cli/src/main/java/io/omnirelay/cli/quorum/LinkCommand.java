@@ -2,8 +2,8 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.MeantQuorum;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.ContextResolver;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
             "Makes the certificate by which its nodes call the others, trusts their servers and their client CA, and adds the settings."
                     + " Do it for each quorum. Repeated, it renews a certificate that is past half its life."
         })
-@Without({"--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
+@IgnoredOptions({"--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class LinkCommand implements Callable<Integer> {
     @ParentCommand
@@ -37,7 +37,7 @@ final class LinkCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        MeantQuorum meant = quorum.meantHere();
+        ContextResolver meant = quorum.meantHere();
         Layout layout = Layout.of(meant.directory());
         if (!QuorumFiles.exist(layout) || !Files.exists(layout.tls("ca.key"))) {
             throw RegistryException.of(

@@ -5,7 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.output.FileTrouble;
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import io.omnirelay.cli.quorum.QuorumView.Seen;
 import java.io.IOException;
 import java.time.Duration;
@@ -29,7 +29,7 @@ final class LocalNode {
     private final NodeMarks marks;
     private final NodeProcess process;
     private @Nullable Process started;
-    private @Nullable Fate failed;
+    private @Nullable StartupState failed;
     private boolean tried;
 
     /** @param spec where it listens, if client.yaml says so */
@@ -116,7 +116,7 @@ final class LocalNode {
         tried = true;
         List<Integer> taken = spec == null ? List.of() : Ports.taken(spec);
         if (!taken.isEmpty()) {
-            failed = new Fate(
+            failed = new StartupState(
                     node,
                     State.PORTS_TAKEN,
                     false,
@@ -133,7 +133,7 @@ final class LocalNode {
             new EndedCertificates(layout).replace(node);
             started = process.start(installation, environment);
         } catch (IOException e) {
-            failed = new Fate(node, State.ENDED, false, node + " could not be started: " + FileTrouble.of(e));
+            failed = new StartupState(node, State.ENDED, false, node + " could not be started: " + FileTrouble.of(e));
         }
     }
 
@@ -150,7 +150,7 @@ final class LocalNode {
         }
         if (started.isAlive()) {
             process.stop(started.toHandle(), grace);
-            failed = new Fate(node, State.NOT_BEGUN, false, said(node + " had not begun, and was stopped again"));
+            failed = new StartupState(node, State.NOT_BEGUN, false, said(node + " had not begun, and was stopped again"));
         }
     }
 
@@ -166,14 +166,14 @@ final class LocalNode {
         return marks.isRemoved(node);
     }
 
-    Fate fate(QuorumView view) throws IOException {
+    StartupState fate(QuorumView view) throws IOException {
         // A removed node ends by itself; one that comes back is out of the quorum for a moment only.
         if (!runs() && isRemoved(view)) {
             return removed();
         }
         Optional<Seen> seen = view.find(node);
         if (seen.filter(Seen::ready).isPresent()) {
-            return new Fate(node, State.READY, true, "");
+            return new StartupState(node, State.READY, true, "");
         }
         if (failed != null) {
             return failed;
@@ -183,7 +183,7 @@ final class LocalNode {
         }
         if (runs()) {
             String trouble = seen.map(Seen::trouble).orElse("");
-            return new Fate(
+            return new StartupState(
                     node,
                     State.COMING,
                     seen.filter(one -> one.status() != null).isPresent(),
@@ -194,21 +194,21 @@ final class LocalNode {
             marks.removed(node);
             return removed();
         }
-        return new Fate(node, State.ENDED, false, said(node + ended()));
+        return new StartupState(node, State.ENDED, false, said(node + ended()));
     }
 
-    private Fate removed() {
-        return new Fate(node, State.REMOVED, false, "");
+    private StartupState removed() {
+        return new StartupState(node, State.REMOVED, false, "");
     }
 
     /** Either its files are gone, or it is wrongly marked as removed: only a serving quorum can tell. */
-    private Fate notTried(QuorumView view) {
+    private StartupState notTried(QuorumView view) {
         if (view.ready()) {
             return view.hasMember(node)
-                    ? new Fate(node, State.COMING, false, node + " was not started yet")
+                    ? new StartupState(node, State.COMING, false, node + " was not started yet")
                     : removed();
         }
-        return new Fate(
+        return new StartupState(
                 node,
                 State.ENDED,
                 false,

@@ -6,7 +6,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -71,7 +71,7 @@ final class LocalRestart implements RollingRestart.Means {
             down.unlock();
         }
         Startup.Result result = startup.run(installation, limit);
-        Fate fate = result.outcome().fates().getFirst();
+        StartupState fate = result.outcome().fates().getFirst();
         if (fate.state() != State.READY) {
             throw RollingRestart.notBack(
                     fate.why().isEmpty() ? name + " does not start: it was removed from the quorum" : fate.why(),

@@ -7,7 +7,7 @@ import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
 import io.meshkit.client.Joiner;
 import io.omnirelay.cli.mesh.JoinFlags;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
@@ -36,7 +36,7 @@ import picocli.CommandLine.ParentCommand;
             "It makes nobody a member: start the node, and have an administrator add it. The command prints both.",
             "What was cut off goes on where it stopped when the same is typed again; the token is used once."
         })
-@Without({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+@IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent, the parameter and the mixin are set by picocli.
 final class MemberJoinCommand implements Callable<Integer> {
     private static final int BASE_PORT_MAX = 65_535 - NodeSpec.PORTS_PER_NODE + 1;

@@ -13,7 +13,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RemoveQuorumMemberRequest;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
@@ -33,7 +33,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class MembersCommand {
     private static final long POLL_MS = 300;
 

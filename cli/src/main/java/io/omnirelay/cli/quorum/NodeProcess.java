@@ -1,7 +1,7 @@
 package io.omnirelay.cli.quorum;
 
 import io.omnirelay.cli.Installation;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -101,7 +101,7 @@ final class NodeProcess {
         return arguments.stream()
                 .filter(argument -> argument.endsWith(name))
                 .map(argument -> argument.startsWith(CONFIG + "=") ? argument.substring(CONFIG.length() + 1) : argument)
-                .anyMatch(file -> MeantQuorum.isSame(directoryOf(process).resolve(file), config));
+                .anyMatch(file -> ContextResolver.isSame(directoryOf(process).resolve(file), config));
     }
 
     private static Path directoryOf(ProcessHandle process) {
@@ -203,6 +203,6 @@ final class NodeProcess {
 
     /** The last few lines that the process wrote; if it was started here, only those since then. */
     List<String> lastWords() {
-        return LastWords.read(layout.console(node), ownLogFrom);
+        return LogTail.read(layout.console(node), ownLogFrom);
     }
 }

@@ -1,6 +1,6 @@
 package io.omnirelay.cli.quorum;
 
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -11,16 +11,16 @@ import java.util.function.Predicate;
  * @param voters number of voters, including those elsewhere
  * @param serves whether a majority of them is ready
  */
-record Outcome(List<Fate> fates, int voters, boolean serves) {
+record Outcome(List<StartupState> fates, int voters, boolean serves) {
     /** Exit code if a node failed, or is still starting while the others serve. */
     static final int INCOMPLETE = 1;
 
-    static Outcome of(List<Fate> fates, QuorumView view) {
+    static Outcome of(List<StartupState> fates, QuorumView view) {
         return new Outcome(fates, view.voters(), view.ready());
     }
 
-    List<String> nodes(Predicate<Fate> which) {
-        return fates.stream().filter(which).map(Fate::node).toList();
+    List<String> nodes(Predicate<StartupState> which) {
+        return fates.stream().filter(which).map(StartupState::node).toList();
     }
 
     /** The quorum serves, and all of its nodes here are ready. */
@@ -39,7 +39,7 @@ record Outcome(List<Fate> fates, int voters, boolean serves) {
 
     /** Too many nodes have failed for the rest to serve. */
     boolean majorityIsLost() {
-        return voters - fates.stream().filter(Fate::failed).count() < majority();
+        return voters - fates.stream().filter(StartupState::failed).count() < majority();
     }
 
     int majority() {

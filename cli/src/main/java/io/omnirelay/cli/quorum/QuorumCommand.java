@@ -3,8 +3,8 @@ package io.omnirelay.cli.quorum;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.MeantQuorum;
-import io.omnirelay.cli.MeantQuorum.By;
+import io.omnirelay.cli.ContextResolver;
+import io.omnirelay.cli.ContextResolver.By;
 import io.omnirelay.cli.StateDirectory;
 import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.Session;
@@ -85,8 +85,8 @@ public final class QuorumCommand {
      *
      * @throws RegistryException PRECONDITION_FAILED if an option names a remote quorum
      */
-    MeantQuorum meantHere() {
-        MeantQuorum meant = meant();
+    ContextResolver meantHere() {
+        ContextResolver meant = meant();
         if (data != null || !isOfElsewhere(meant)) {
             return meant;
         }
@@ -96,17 +96,17 @@ public final class QuorumCommand {
                     meant.clientYaml() + " names a quorum whose nodes are not in " + meant.directory(),
                     "Start and stop them on their hosts, or name the directory of a quorum with --data.");
         }
-        MeantQuorum here = MeantQuorum.unnamed(streams);
+        ContextResolver here = ContextResolver.unnamed(streams);
         streams.err()
                 .println("note: this is about the quorum in " + here.directory() + ": the nodes of the one that "
-                        + MeantQuorum.VARIABLE + " names are elsewhere");
+                        + ContextResolver.VARIABLE + " names are elsewhere");
         return here;
     }
 
     /** Whether it exists, but was not made by {@code up} or {@code init}. */
-    private static boolean isOfElsewhere(MeantQuorum meant) {
+    private static boolean isOfElsewhere(ContextResolver meant) {
         Layout layout = Layout.of(meant.directory());
-        boolean own = MeantQuorum.isSame(meant.clientYaml(), layout.clientYaml()) && QuorumFiles.exist(layout);
+        boolean own = ContextResolver.isSame(meant.clientYaml(), layout.clientYaml()) && QuorumFiles.exist(layout);
         return Files.exists(meant.clientYaml()) && !own && meant.regions().isEmpty();
     }
 
@@ -117,15 +117,15 @@ public final class QuorumCommand {
     /** The command that starts the nodes of a directory, as it has to be typed here. */
     String up(Layout layout) {
         String directory = layout.directory().toString();
-        MeantQuorum unnamed = MeantQuorum.unnamed(streams);
-        return unnamed.by() == By.DEFAULT && MeantQuorum.isSame(unnamed.directory(), layout.directory())
+        ContextResolver unnamed = ContextResolver.unnamed(streams);
+        return unnamed.by() == By.DEFAULT && ContextResolver.isSame(unnamed.directory(), layout.directory())
                 ? "omnirelay quorum up"
                 : "omnirelay quorum up --data " + ShellWord.of(directory);
     }
 
     /** The quorum of {@link #session()}. */
-    MeantQuorum meant() {
-        return MeantQuorum.of(named(), streams);
+    ContextResolver meant() {
+        return ContextResolver.of(named(), streams);
     }
 
     /** A session with the selected quorum, which need not be on this machine. */

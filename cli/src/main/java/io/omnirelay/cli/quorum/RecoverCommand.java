@@ -7,9 +7,9 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.pki.QuorumAuthority;
@@ -41,7 +41,7 @@ import picocli.CommandLine.ParentCommand;
             "run from it are stopped, and their files are moved to before-recovery-TIME there. New nodes on this",
             "machine are started; copy the directories of the others to their hosts."
         })
-@Without({"--timeout", "--consistency", "--node", "--json", "--output"})
+@IgnoredOptions({"--timeout", "--consistency", "--node", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
 final class RecoverCommand implements Callable<Integer> {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
@@ -112,7 +112,7 @@ final class RecoverCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        MeantQuorum meant = quorum.meantHere();
+        ContextResolver meant = quorum.meantHere();
         meant.tell(quorum.streams());
         Layout layout = Layout.of(meant.directory());
         ClientContext former = formerContext(layout);

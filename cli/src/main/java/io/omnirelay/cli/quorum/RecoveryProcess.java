@@ -35,7 +35,7 @@ final class RecoveryProcess {
             throw RegistryException.of(
                     ErrorCode.INTERNAL,
                     "the recovery has ended with exit code " + exitCode + ":\n"
-                            + String.join("\n", LastWords.read(output, 0)),
+                            + String.join("\n", LogTail.read(output, 0)),
                     "No data were changed. Recover from another source.");
         }
         RecoveryReport report = RecoveryReport.parseFrom(Files.readAllBytes(scratch.resolve("report")));

@@ -3,7 +3,7 @@ package io.omnirelay.cli.quorum;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.RecoveryTask;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupFolder;
@@ -97,7 +97,7 @@ record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<String> w
         List<String> others = marks.nodes().stream()
                 .filter(node -> marks.hasData(node) && !marks.isRemoved(node))
                 .filter(node ->
-                        survivor == null || !MeantQuorum.isSame(layout.identity(node), survivor.resolve("identity")))
+                        survivor == null || !ContextResolver.isSame(layout.identity(node), survivor.resolve("identity")))
                 .toList();
         return others.isEmpty()
                 ? List.of()

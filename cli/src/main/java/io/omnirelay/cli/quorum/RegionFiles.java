@@ -3,7 +3,7 @@ package io.omnirelay.cli.quorum;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -20,8 +20,8 @@ record RegionFiles(UpCommand up) {
     private static final int PORTS_APART = 100;
 
     /** Empty if a single quorum is meant. */
-    Optional<LocalRegions> find(MeantQuorum meant) throws IOException {
-        boolean named = meant.by() == MeantQuorum.By.OPTION || meant.by() == MeantQuorum.By.ENVIRONMENT;
+    Optional<LocalRegions> find(ContextResolver meant) throws IOException {
+        boolean named = meant.by() == ContextResolver.By.OPTION || meant.by() == ContextResolver.By.ENVIRONMENT;
         Optional<LocalRegions> known = meant.regions().filter(regions -> named || isAsked(regions));
         List<String> names = up.regions;
         if (known.isPresent() || names == null) {

@@ -1,6 +1,6 @@
 package io.omnirelay.cli.quorum;
 
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -24,7 +24,7 @@ import picocli.CommandLine.ParentCommand;
             "A member that is down is started."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without({"--timeout", "--consistency"})
+@IgnoredOptions({"--timeout", "--consistency"})
 final class RestartCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;

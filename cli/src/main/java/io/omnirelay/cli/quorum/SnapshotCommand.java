@@ -4,7 +4,7 @@ import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.CreateSnapshotResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Json;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,7 +13,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum snapshot}. */
 @Command(name = "snapshot", description = "Has a node (--node, else any) take a snapshot and shorten its log.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class SnapshotCommand implements Callable<Integer> {
 
     @ParentCommand

@@ -5,7 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import io.omnirelay.cli.quorum.QuorumView.Seen;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -87,7 +87,7 @@ final class Startup {
     }
 
     private Outcome outcome(QuorumView view) throws IOException {
-        List<Fate> fates = new ArrayList<>();
+        List<StartupState> fates = new ArrayList<>();
         for (LocalNode node : nodes) {
             fates.add(node.fate(view));
         }

@@ -3,9 +3,9 @@ package io.omnirelay.cli.quorum;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.MeantQuorum;
+import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Format;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,7 +27,7 @@ import picocli.CommandLine.ParentCommand;
             "0:A majority is ready and agrees on its leader.",
             "9:It is not, or a restore keeps the registry closed."
         })
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class StatusCommand implements Callable<Integer> {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
@@ -44,7 +44,7 @@ final class StatusCommand implements Callable<Integer> {
         }
         try (Session session = quorum.session();
                 MemberPoll poll = new MemberPoll(session.client(), session::connect, List.of())) {
-            MeantQuorum meant = quorum.meant();
+            ContextResolver meant = quorum.meant();
             Path clientYaml = meant.clientYaml().toAbsolutePath().normalize();
             Layout layout = Layout.of(meant.directory());
             QuorumView view = ask(layout, poll);

@@ -4,7 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.Interrupt;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Screen;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
@@ -25,7 +25,7 @@ import picocli.CommandLine.Option;
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:A majority is ready.", "9:It is not."})
-@Without({"--consistency", "--node", "--json", "--output"})
+@IgnoredOptions({"--consistency", "--node", "--json", "--output"})
 public final class TopCommand implements Callable<Integer> {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
     private static final int SHOWN_ONCE_COLUMNS = Integer.MAX_VALUE;

@@ -10,7 +10,7 @@ import io.omnirelay.cli.CommandLineJar;
 import io.omnirelay.cli.HelpPages;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.NativeLibraries;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.FileTrouble;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -35,7 +35,7 @@ import picocli.CommandLine.ParentCommand;
         name = "train",
         hidden = true,
         description = "Makes starts of the server and of this command faster, until its jars or the JDK change.")
-@Without({
+@IgnoredOptions({
     "--context",
     "--timeout",
     "--consistency",

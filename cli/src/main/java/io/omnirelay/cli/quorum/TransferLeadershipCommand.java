@@ -4,7 +4,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import java.util.concurrent.Callable;
@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum transfer-leadership}. */
 @Command(name = "transfer-leadership", description = "Has another node lead.")
 @SuppressWarnings("NullAway.Init") // Set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class TransferLeadershipCommand implements Callable<Integer> {
 
     @ParentCommand

@@ -6,10 +6,10 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.MeantQuorum;
-import io.omnirelay.cli.MeantQuorum.By;
+import io.omnirelay.cli.ContextResolver;
+import io.omnirelay.cli.ContextResolver.By;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
@@ -40,7 +40,7 @@ import picocli.CommandLine.ParentCommand;
             "No node that has begun is stopped because another fails or time runs out: type the same again when",
             "the cause is mended. One that has lost its data fetches it from the others: give it time with --wait."
         })
-@Without({"--timeout", "--consistency", "--node"})
+@IgnoredOptions({"--timeout", "--consistency", "--node"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class UpCommand implements Callable<Integer> {
     static final int BASE_PORT_DEFAULT = 9440;
@@ -85,7 +85,7 @@ final class UpCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        MeantQuorum meant = quorum.meantHere();
+        ContextResolver meant = quorum.meantHere();
         Optional<LocalRegions> several = new RegionFiles(this).find(meant);
         if (several.isPresent()) {
             return new RegionsUp(this, several.get()).run();
@@ -126,7 +126,7 @@ final class UpCommand implements Callable<Integer> {
     }
 
     /** If the options do not match the quorum that was started last, the default one is meant. */
-    private Layout layout(MeantQuorum meant) {
+    private Layout layout(ContextResolver meant) {
         Layout layout = Layout.of(meant.directory());
         if (meant.by() == By.STARTED_LAST
                 && QuorumFiles.exist(layout)
@@ -197,7 +197,7 @@ final class UpCommand implements Callable<Integer> {
     void note(Layout layout, Outcome outcome) throws IOException {
         NodeMarks marks = new NodeMarks(layout);
         marks.made(outcome.nodes(fate -> fate.answers() || marks.hasData(fate.node())), marks.nodes());
-        if (!outcome.nodes(Fate::runs).isEmpty()) {
+        if (!outcome.nodes(StartupState::runs).isEmpty()) {
             quorum.remember(layout);
         }
     }

@@ -6,7 +6,7 @@ import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import io.omnirelay.cli.quorum.QuorumView.Seen;
 import io.omnirelay.cli.quorum.Startup.Result;
 import java.io.PrintStream;
@@ -91,7 +91,7 @@ record UpReport(Layout layout, String up, boolean isNew, Format format, Streams 
     }
 
     private ErrorDetail incomplete(Outcome outcome, Duration limit) {
-        List<String> failed = outcome.nodes(Fate::failed);
+        List<String> failed = outcome.nodes(StartupState::failed);
         String message = outcome.fates().stream()
                 // A node that answers, while too many others have failed, is only waiting for them.
                 .filter(fate -> switch (fate.state()) {
@@ -99,7 +99,7 @@ record UpReport(Layout layout, String up, boolean isNew, Format format, Streams 
                     case COMING -> !(outcome.majorityIsLost() && fate.answers());
                     case ENDED, NOT_BEGUN, PORTS_TAKEN -> true;
                 })
-                .map(Fate::why)
+                .map(StartupState::why)
                 .collect(Collectors.joining("\n"));
         String code;
         if (failed.isEmpty()) {
@@ -120,7 +120,7 @@ record UpReport(Layout layout, String up, boolean isNew, Format format, Streams 
 
     /** What still runs, what is missing, and which command helps. */
     private String hint(Outcome outcome, List<String> failed) {
-        List<String> running = outcome.nodes(Fate::runs);
+        List<String> running = outcome.nodes(StartupState::runs);
         String rest;
         if (running.isEmpty()) {
             rest = "No node runs.";

@@ -6,7 +6,7 @@ import io.meshkit.v1.FinalizeUpgradeRequest;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
@@ -28,7 +28,7 @@ import picocli.CommandLine.ParentCommand;
             "Days later, when none has to go back: omnirelay quorum upgrade finalize"
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 final class UpgradeCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;

@@ -8,7 +8,7 @@ import io.meshkit.v1.SettingsReload;
 import io.meshkit.v1.SettingsServiceGrpc;
 import io.omnirelay.cli.mesh.EveryNode;
 import io.omnirelay.cli.mesh.GlobalOptions;
-import io.omnirelay.cli.mesh.Without;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
         description = "Runs one node of the registry in the foreground: server run --config FILE.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
-@Without("--consistency")
+@IgnoredOptions("--consistency")
 public final class ServerCommand {
     /** The commands that are answered here. */
     public static final Set<String> COMMANDS = Set.of("reload", "reloads");

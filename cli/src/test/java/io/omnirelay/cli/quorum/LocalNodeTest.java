@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.Installation;
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import io.omnirelay.cli.quorum.QuorumView.Seen;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -82,7 +82,7 @@ class LocalNodeTest {
     void ended_saysWhy() throws Exception {
         startAndAwaitEnd(QuorumView.NOTHING, "echo 'The node cannot start: it is so' >&2; exit 1");
 
-        Fate fate = node.fate(served(true));
+        StartupState fate = node.fate(served(true));
         assertThat(fate.state()).isEqualTo(State.ENDED);
         assertThat(fate.why()).isEqualTo("node-3 ended with exit code 1:\n  The node cannot start: it is so");
     }
@@ -139,7 +139,7 @@ class LocalNodeTest {
     void running_isWaitedFor() throws Exception {
         start(QuorumView.NOTHING, "echo fetching >&2; sleep 600");
 
-        Fate fate = node.fate(served(true));
+        StartupState fate = node.fate(served(true));
         assertThat(fate.state()).isEqualTo(State.COMING);
         assertThat(fate.answers()).isFalse();
     }

@@ -2,7 +2,7 @@ package io.omnirelay.cli.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -12,7 +12,7 @@ class OutcomeTest {
 
     /** One letter a node: Ready, Answers but is not ready, Silent, Ended, Ports taken, removed (-). */
     private static Outcome outcome(String nodes, int voters, boolean serves) {
-        List<Fate> fates = new ArrayList<>();
+        List<StartupState> fates = new ArrayList<>();
         for (char letter : nodes.toCharArray()) {
             State state = switch (letter) {
                 case 'R' -> State.READY;
@@ -21,7 +21,7 @@ class OutcomeTest {
                 case 'P' -> State.PORTS_TAKEN;
                 default -> State.REMOVED;
             };
-            fates.add(new Fate("node-" + (fates.size() + 1), state, letter == 'R' || letter == 'A', ""));
+            fates.add(new StartupState("node-" + (fates.size() + 1), state, letter == 'R' || letter == 'A', ""));
         }
         return new Outcome(fates, voters, serves);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.quorum.Fate.State;
+import io.omnirelay.cli.quorum.StartupState.State;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class UpReportTest {
-    private static final Fate ONE = new Fate("node-1", State.READY, true, "");
-    private static final Fate TWO = new Fate("node-2", State.READY, true, "");
+    private static final StartupState ONE = new StartupState("node-1", State.READY, true, "");
+    private static final StartupState TWO = new StartupState("node-2", State.READY, true, "");
 
     @TempDir
     Path directory;
@@ -26,7 +26,7 @@ class UpReportTest {
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
     private final ByteArrayOutputStream err = new ByteArrayOutputStream();
 
-    private int print(Format format, boolean serves, Fate... fates) {
+    private int print(Format format, boolean serves, StartupState... fates) {
         Streams streams =
                 new Streams(InputStream.nullInputStream(), stream(out), stream(err), false, false, false, Map.of());
         UpReport report = new UpReport(Layout.of(directory), "omnirelay quorum up", true, format, streams);
@@ -55,7 +55,7 @@ class UpReportTest {
 
     @Test
     void aFailure_is1_andSaysWhoServes() {
-        Fate ended = new Fate("node-3", State.ENDED, false, "node-3 ended with exit code 1:\n  it is so");
+        StartupState ended = new StartupState("node-3", State.ENDED, false, "node-3 ended with exit code 1:\n  it is so");
 
         assertThat(print(Format.TABLE, true, ONE, TWO, ended)).isEqualTo(1);
         assertThat(err())
@@ -66,7 +66,7 @@ class UpReportTest {
 
     @Test
     void aNodeStillOnItsWay_is1_whileTheOthersServe() {
-        Fate coming = new Fate("node-3", State.COMING, false, "node-3 is not ready yet");
+        StartupState coming = new StartupState("node-3", State.COMING, false, "node-3 is not ready yet");
 
         assertThat(print(Format.TABLE, true, ONE, TWO, coming)).isEqualTo(1);
         assertThat(err())
@@ -76,8 +76,8 @@ class UpReportTest {
 
     @Test
     void noMajorityInTime_is9() {
-        Fate waits = new Fate("node-1", State.COMING, true, "node-1 is not ready yet");
-        Fate slow = new Fate("node-2", State.NOT_BEGUN, false, "node-2 had not begun, and was stopped again");
+        StartupState waits = new StartupState("node-1", State.COMING, true, "node-1 is not ready yet");
+        StartupState slow = new StartupState("node-2", State.NOT_BEGUN, false, "node-2 had not begun, and was stopped again");
 
         assertThat(print(Format.TABLE, false, waits, slow)).isEqualTo(9);
         assertThat(err())
@@ -88,7 +88,7 @@ class UpReportTest {
 
     @Test
     void portsTaken_hasACodeOfItsOwn_inJsonAsWell() {
-        Fate taken = new Fate("node-3", State.PORTS_TAKEN, false, "node-3 was not started: port 1 in use");
+        StartupState taken = new StartupState("node-3", State.PORTS_TAKEN, false, "node-3 was not started: port 1 in use");
 
         assertThat(print(Format.JSON, true, ONE, TWO, taken)).isEqualTo(1);
         assertThat(err()).startsWith("{").contains("\"code\":\"PORT_IN_USE\"");

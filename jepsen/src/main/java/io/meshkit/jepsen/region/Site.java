@@ -35,7 +35,7 @@ public record Site(String name, Cluster cluster, MeshKitClient admin) {
     }
 
     void awaitReady() throws IOException, InterruptedException {
-        cluster.requireReady(Patiently.LIMIT);
+        cluster.requireReady(Poller.LIMIT);
     }
 
     Region describe() {

@@ -1,6 +1,6 @@
 package io.meshkit.domain.access;
 
-import io.meshkit.domain.access.WaysIn.Otherwise;
+import io.meshkit.domain.access.AdminAccess.Otherwise;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.FeatureLevel;
@@ -26,31 +26,31 @@ final class Lockout {
      * @param after null if it is removed
      */
     static @Nullable ErrorDetail ofBinding(CommandContext context, Binding before, @Nullable Binding after) {
-        if (!WaysIn.administers(before, AccessResolver.permissions(context.view(), before.getRole()))) {
+        if (!AdminAccess.administers(before, AccessResolver.permissions(context.view(), before.getRole()))) {
             return null;
         }
         boolean stays =
-                after != null && WaysIn.administers(after, AccessResolver.permissions(context.view(), after.getRole()));
+                after != null && AdminAccess.administers(after, AccessResolver.permissions(context.view(), after.getRole()));
         return refusal(
                 context, new Otherwise(before.getId(), "", "", stays ? after : null), "binding " + before.getId());
     }
 
     /** Why the role must not be changed in this way, or null. */
     static @Nullable ErrorDetail ofRole(CommandContext context, Role before, Role after) {
-        return WaysIn.administers(before.getPermissionsList()) && !WaysIn.administers(after.getPermissionsList())
+        return AdminAccess.administers(before.getPermissionsList()) && !AdminAccess.administers(after.getPermissionsList())
                 ? refusal(context, new Otherwise("", before.getName(), "", null), "role " + before.getName())
                 : null;
     }
 
     /** Why the token must not be revoked, or null. */
     static @Nullable ErrorDetail ofToken(CommandContext context, AccessToken token) {
-        return WaysIn.isWide(token)
+        return AdminAccess.isWide(token)
                 ? endsTooSoon(context, new Otherwise("", "", token.getId(), null), "token " + token.getId())
                 : null;
     }
 
     private static @Nullable ErrorDetail refusal(CommandContext context, Otherwise otherwise, String what) {
-        return WaysIn.bindings(context.view(), otherwise).isEmpty()
+        return AdminAccess.bindings(context.view(), otherwise).isEmpty()
                 ? Errors.precondition(what + " is the last by which somebody can administer the registry", HINT)
                 : endsTooSoon(context, otherwise, what);
     }
@@ -59,16 +59,16 @@ final class Lockout {
         if (context.featureLevel() < FeatureLevel.STRICT_ACCESS) {
             return null;
         }
-        long before = WaysIn.until(context.view(), context.timeMs(), Otherwise.NOTHING);
-        if (before == WaysIn.NONE) {
+        long before = AdminAccess.until(context.view(), context.timeMs(), Otherwise.NOTHING);
+        if (before == AdminAccess.NONE) {
             return null;
         }
-        long after = WaysIn.until(context.view(), context.timeMs(), otherwise);
+        long after = AdminAccess.until(context.view(), context.timeMs(), otherwise);
         if (after >= Math.min(before, context.timeMs() + NOTICE_MS)) {
             return null;
         }
         return Errors.precondition(
-                after == WaysIn.NONE
+                after == AdminAccess.NONE
                         ? "without " + what + " nobody has a credential by which to administer the registry"
                         : "without " + what + " nobody can administer the registry after "
                                 + Instant.ofEpochMilli(after),

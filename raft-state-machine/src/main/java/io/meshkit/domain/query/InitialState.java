@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The records with which a watch begins, in pieces, sorted by kind and then by key.
  *
- * <p>Each piece is read separately, all at the same revision ({@link Past}), so a slow watcher keeps no snapshot open.
+ * <p>Each piece is read separately, all at the same revision ({@link HistoricalView}), so a slow watcher keeps no snapshot open.
  */
 public final class InitialState {
     /** Approximate size of the encoded records in a piece. */

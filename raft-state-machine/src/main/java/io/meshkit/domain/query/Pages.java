@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Reads the pages of a list: up to the requested number of matching rows, within a size limit.
  *
  * <p>A cursor contains the key of the last row, and is sealed with the revision that the list shows and a hash of the
- * request ({@link Tokens}). So it cannot continue another list, and all pages show the same revision ({@link Past}).
+ * request ({@link Tokens}). So it cannot continue another list, and all pages show the same revision ({@link HistoricalView}).
  * The last page may be empty: a page does not check whether any later row matches, because that could mean reading to
  * the end of the table.
  */

@@ -29,10 +29,10 @@ public record QueryHandler<Q extends Message>(Q request, Answer<Q> answer) {
         if (revision.isEmpty()) {
             return answer(view, typed);
         }
-        return switch (Past.at(view, revision.getAsLong())) {
-            case Past.Seen.View(StoreView past) -> answer(past, typed);
-            case Past.Seen.Gone(ErrorDetail error) -> new QueryResult.Refused(error);
-            case Past.Seen.Ahead(long ahead) -> new QueryResult.Ahead(ahead);
+        return switch (HistoricalView.at(view, revision.getAsLong())) {
+            case HistoricalView.Seen.View(StoreView past) -> answer(past, typed);
+            case HistoricalView.Seen.Gone(ErrorDetail error) -> new QueryResult.Refused(error);
+            case HistoricalView.Seen.Ahead(long ahead) -> new QueryResult.Ahead(ahead);
         };
     }
 

@@ -6,7 +6,7 @@ import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.Tables;
-import io.meshkit.domain.query.Past;
+import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.query.QueryHandler;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
@@ -63,7 +63,7 @@ public final class ReplicationQueries {
                 "it is not after fromKey",
                 "pass the nextKey of answers");
         long next = check.isClean() ? RegionStates.followFrom(view, request.getPosition()) : 0;
-        if (next > 0 && Past.at(view, next - 1) instanceof Past.Seen.View(StoreView past)) {
+        if (next > 0 && HistoricalView.at(view, next - 1) instanceof HistoricalView.Seen.View(StoreView past)) {
             return new QueryResult.Answered(hash(past, request));
         }
         return new QueryResult.Refused(Errors.precondition(

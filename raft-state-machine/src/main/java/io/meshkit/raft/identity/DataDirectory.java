@@ -4,7 +4,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -74,15 +74,15 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Records one more start on this directory, durably, before the member takes part. */
-    Starts begin() throws IOException {
-        Starts starts = Starts.read(config.directory()).next(new SecureRandom().nextLong());
+    Incarnations begin() throws IOException {
+        Incarnations starts = Incarnations.read(config.directory()).next(new SecureRandom().nextLong());
         starts.write(config.directory());
         return starts;
     }
 
     /** The starts of the other members that this one remembers. */
-    KnownStarts knownStarts() throws IOException {
-        return KnownStarts.read(config.directory());
+    KnownIncarnations knownStarts() throws IOException {
+        return KnownIncarnations.read(config.directory());
     }
 
     /** Whether the member has begun anew after losing its data and has not yet been taken back into the quorum. */
@@ -169,7 +169,7 @@ public final class DataDirectory implements AutoCloseable {
     public static void beginAnew(ReplicaConfig config, long absentSince) throws StartupException, IOException {
         try (FileChannel lock = lock(config.directory())) {
             new Identity(config.clusterId(), config.self(), Identity.Phase.LOST).write(config.directory());
-            Starts.none(absentSince).write(config.directory());
+            Incarnations.none(absentSince).write(config.directory());
             format(config, Identity.Phase.LOST, Identity.Phase.RETURNING);
         }
     }

@@ -48,8 +48,8 @@ public final class LogFiles {
      * @param applied   the store's durable position
      * @throws StartupException if the log is damaged, or begins after the store's position
      */
-    public static void mend(Path directory, Path store, LogPosition applied) throws StartupException, IOException {
-        new LogFiles(directory, store, applied).mend();
+    public static void repair(Path directory, Path store, LogPosition applied) throws StartupException, IOException {
+        new LogFiles(directory, store, applied).repair();
     }
 
     /** Receives entries of the log. */
@@ -60,11 +60,11 @@ public final class LogFiles {
     /**
      * Repairs the log, and then reads the entries that follow the store's position, whether they are committed or not.
      *
-     * @throws StartupException as {@link #mend}, or if one of these entries is damaged
+     * @throws StartupException as {@link #repair}, or if one of these entries is damaged
      */
     public static void replay(Path directory, Path store, LogPosition applied, Reader reader)
             throws StartupException, IOException {
-        mend(directory, store, applied);
+        repair(directory, store, applied);
         for (SegmentFile file : SegmentFile.list(directory)) {
             if (file.isOpen() || file.lastIndex() > applied.index()) {
                 SegmentEntries entries = SegmentEntries.read(file);
@@ -78,7 +78,7 @@ public final class LogFiles {
         }
     }
 
-    private void mend() throws StartupException, IOException {
+    private void repair() throws StartupException, IOException {
         SegmentEntries newest = newestEntries();
         if (newest == null) {
             return;

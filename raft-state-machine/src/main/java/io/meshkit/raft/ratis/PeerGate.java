@@ -1,6 +1,6 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.raft.PeerStanding;
+import io.meshkit.raft.RevocationCheck;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.Optional;
@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  * version has changed, so a message costs one comparison. Thread: the call's.
  */
 final class PeerGate {
-    private final PeerStanding standing;
+    private final RevocationCheck standing;
     private final X509Certificate shown;
     private long version;
     private Optional<String> objection;
 
-    private PeerGate(PeerStanding standing, X509Certificate shown) {
+    private PeerGate(RevocationCheck standing, X509Certificate shown) {
         this.standing = standing;
         this.shown = shown;
         // The version is read first: a change in between is then noticed by the next check.
@@ -27,7 +27,7 @@ final class PeerGate {
     }
 
     /** Empty if the peer has presented no certificate. */
-    static Optional<PeerGate> of(PeerStanding standing, @Nullable SSLSession session) {
+    static Optional<PeerGate> of(RevocationCheck standing, @Nullable SSLSession session) {
         try {
             Certificate[] chain = session == null ? new Certificate[0] : session.getPeerCertificates();
             return chain.length > 0 && chain[0] instanceof X509Certificate shown

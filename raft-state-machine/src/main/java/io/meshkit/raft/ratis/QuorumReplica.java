@@ -15,7 +15,7 @@ import io.meshkit.raft.ReadBarrier;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.ReplicaStatus;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.Sweeper;
 import io.meshkit.raft.election.LeaderWatch;
@@ -90,7 +90,7 @@ public final class QuorumReplica implements RatisReplica {
         LogPurge purge = new LogPurge(division.getRaftLog(), RatisSettings.directory(config), config.snapshots());
         core.stateMachine().attach(hold::coverable, purge::upTo, this::membership);
         core.standing().gate().attach(leadership::voters);
-        LongConsumer greeter = core.standing().greeter(config.self(), parts.peers(), this::membership);
+        LongConsumer announcer = core.standing().announcer(config.self(), parts.peers(), this::membership);
         core.stateMachine().onLeaderReady(() -> core.executor().execute(proposer::pump));
         SnapshotTrigger snapshots =
                 new SnapshotTrigger(core.progress(), config.snapshots(), this::flush, admin::createSnapshot);
@@ -105,7 +105,7 @@ public final class QuorumReplica implements RatisReplica {
                         core.progress()::sweep,
                         snapshots::sweep,
                         installs::sweep,
-                        greeter,
+                        announcer,
                         core.progressWatch()::sweep,
                         now -> core.standing().sweep(this::membership, config.self()),
                         this::sweepLeaderWatch,
@@ -210,7 +210,7 @@ public final class QuorumReplica implements RatisReplica {
     }
 
     @Override
-    public Optional<String> greeted(NodeId member, Starts starts) {
+    public Optional<String> greeted(NodeId member, Incarnations starts) {
         return core.standing().greeted(member, starts);
     }
 

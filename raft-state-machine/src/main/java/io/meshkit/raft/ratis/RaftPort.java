@@ -1,6 +1,6 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.raft.PeerStanding;
+import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.election.LeaderStreams;
 import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.raft.link.Links;
@@ -47,7 +47,7 @@ final class RaftPort {
     private final VoteGate votes;
     private final LeaderStreams streams;
     private final Consumer<AppendEntriesRequestProto> appends;
-    private final @Nullable PeerStanding standing;
+    private final @Nullable RevocationCheck standing;
 
     /**
      * @param appends  called with each append before it is processed; must be quick
@@ -59,7 +59,7 @@ final class RaftPort {
             VoteGate votes,
             LeaderStreams streams,
             Consumer<AppendEntriesRequestProto> appends,
-            Optional<PeerStanding> standing) {
+            Optional<RevocationCheck> standing) {
         this.guard = guard;
         this.votes = votes;
         this.streams = streams;

@@ -3,7 +3,7 @@ package io.meshkit.raft.ratis;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.Member;
-import io.meshkit.raft.PeerStanding;
+import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.Progress;
 import io.meshkit.raft.RaftTls;
 import io.meshkit.raft.ReplicaConfig;
@@ -11,7 +11,7 @@ import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.election.LeaderStreams;
 import io.meshkit.raft.identity.DataDirectory;
-import io.meshkit.raft.identity.DirectoryStanding;
+import io.meshkit.raft.identity.StaleDirectoryCheck;
 import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.OrderedStore;
@@ -45,7 +45,7 @@ record ReplicaCore(
         LeaderSignal leaderSignal,
         LeaderStreams leaderStreams,
         CommitSpreader spreader,
-        DirectoryStanding standing,
+        StaleDirectoryCheck standing,
         ProgressWatch progressWatch,
         ExecutorService executor,
         Deque<AutoCloseable> opened)
@@ -100,7 +100,7 @@ record ReplicaCore(
         data.holds(parts.state().featureLevel(store));
         LogPosition applied = AppliedRow.read(store);
         Path ratis = RatisSettings.directory(config);
-        LogFiles.mend(ratis, directories.live(), applied);
+        LogFiles.repair(ratis, directories.live(), applied);
         ConfigurationRow.restore(store, applied, ratis);
 
         Progress progress = new Progress(applied, parts.state().revision(store), executor);
@@ -109,7 +109,7 @@ record ReplicaCore(
         LeaderStreams leaderStreams = new LeaderStreams();
         TermVoteGuard guard = new TermVoteGuard(directorySync, parts.fatal());
         VoteGate votes = new VoteGate(config.self(), data.isReturning(), System::nanoTime);
-        DirectoryStanding standing = new DirectoryStanding(data, votes, progress, parts.fatal());
+        StaleDirectoryCheck standing = new StaleDirectoryCheck(data, votes, progress, parts.fatal());
         SnapshotInstaller installer = new SnapshotInstaller(directories, parts.opener(), tables, parts.peers());
         ReplicaStateMachine stateMachine = new ReplicaStateMachine(
                 config, parts, data, live, progress, installer, proposed, guard, votes, leaderSignal, executor);
@@ -146,7 +146,7 @@ record ReplicaCore(
                 opened);
     }
 
-    private static Optional<PeerStanding> standing(ReplicaConfig config) {
+    private static Optional<RevocationCheck> standing(ReplicaConfig config) {
         return config.tls().flatMap(RaftTls::live).map(RaftTls.Live::standing);
     }
 

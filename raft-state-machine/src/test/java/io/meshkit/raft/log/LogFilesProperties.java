@@ -62,7 +62,7 @@ class LogFilesProperties {
         Path image = Files.createDirectories(root.resolve("image"));
         Files.write(image.resolve(FILE), bytes);
 
-        LogFiles.mend(image, root, AppliedRow.NONE);
+        LogFiles.repair(image, root, AppliedRow.NONE);
 
         SegmentEntries entries = SegmentEntries.read(SegmentFile.list(image).getFirst());
         assertThat(entries.last()).isEqualTo(new LogPosition(1, whole ? ENTRIES : ENTRIES - 1));

@@ -85,7 +85,7 @@ class LogFilesTest {
             case CHECKSUM -> clear(file, end - Integer.BYTES, end);
             case SIZE -> resize(file, middle);
         }
-        mend(AppliedRow.NONE);
+        repair(AppliedRow.NONE);
         requireContinues(-1, indexes(0, 8), 1);
     }
 
@@ -102,7 +102,7 @@ class LogFilesTest {
     void intactLog_staysAsItIs() throws Exception {
         TestLog.copy(manyFiles, image);
         TreeMap<String, byte[]> before = contents();
-        mend(new LogPosition(1, 4));
+        repair(new LogPosition(1, 4));
         assertThat(contents()).containsExactlyInAnyOrderEntriesOf(before);
         requireContinues(4, indexes(0, 9), 1);
     }
@@ -110,7 +110,7 @@ class LogFilesTest {
     @Test
     void storeAheadOfTheLog_replacesIt() throws Exception {
         TestLog.copy(manyFiles, image);
-        mend(new LogPosition(3, 100));
+        repair(new LogPosition(3, 100));
         requireContinues(100, List.of(), 3);
     }
 
@@ -118,7 +118,7 @@ class LogFilesTest {
     void removalCutOff_isFinishedByTheNextStart() throws Exception {
         TestLog.copy(manyFiles, image);
         Files.delete(file("log_inprogress_9"));
-        mend(new LogPosition(3, 100));
+        repair(new LogPosition(3, 100));
         requireContinues(100, List.of(), 3);
     }
 
@@ -126,14 +126,14 @@ class LogFilesTest {
     void tornEntriesOfALogThatTheStoreCovers_areNoDamage() throws Exception {
         TestLog.copy(oneFile, image);
         clear(file("log_inprogress_0"), OFFSETS[5] + 100, OFFSETS[5] + 101);
-        mend(new LogPosition(1, 9));
+        repair(new LogPosition(1, 9));
         requireContinues(9, List.of(), 1);
     }
 
     @Test
     void otherTermAtTheStoresPosition_replacesTheLog() throws Exception {
         TestLog.copy(manyFiles, image);
-        mend(new LogPosition(2, 4));
+        repair(new LogPosition(2, 4));
         requireContinues(4, List.of(), 2);
     }
 
@@ -149,7 +149,7 @@ class LogFilesTest {
         TestLog.copy(manyFiles, image);
         Files.delete(file("log_3-3"));
         requireRefused(new LogPosition(1, 2), "log_2-2", "begins at 4");
-        mend(new LogPosition(1, 3));
+        repair(new LogPosition(1, 3));
         requireContinues(3, indexes(4, 9), 1);
     }
 
@@ -157,7 +157,7 @@ class LogFilesTest {
     void lostNameOfAClosedFile_isGivenAgain() throws Exception {
         TestLog.copy(manyFiles, image);
         Files.move(file("log_8-8"), file("log_inprogress_8"));
-        mend(new LogPosition(1, 4));
+        repair(new LogPosition(1, 4));
         requireContinues(4, indexes(0, 9), 1);
     }
 
@@ -165,7 +165,7 @@ class LogFilesTest {
     void fileBegunWithoutEntries_isRemoved() throws Exception {
         TestLog.copy(manyFiles, image);
         clear(file("log_inprogress_9"), 3, (int) SMALL_SEGMENT_BYTES);
-        mend(new LogPosition(1, 4));
+        repair(new LogPosition(1, 4));
         requireContinues(4, indexes(0, 8), 1);
     }
 
@@ -191,18 +191,18 @@ class LogFilesTest {
         Path file = file("log_inprogress_0");
         resize(file, OFFSETS[6]);
         Files.move(file, file.resolveSibling("log_0-9"));
-        mend(new LogPosition(1, 4));
+        repair(new LogPosition(1, 4));
         assertThat(file("log_0-5")).exists();
         requireContinues(4, indexes(0, 5), 2);
     }
 
-    private void mend(LogPosition applied) throws Exception {
-        LogFiles.mend(TestLog.current(image), image.resolve("store"), applied);
+    private void repair(LogPosition applied) throws Exception {
+        LogFiles.repair(TestLog.current(image), image.resolve("store"), applied);
     }
 
     private void requireRefused(LogPosition applied, String... message) throws IOException {
         TreeMap<String, byte[]> before = contents();
-        assertThatThrownBy(() -> mend(applied))
+        assertThatThrownBy(() -> repair(applied))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContainingAll(message)
                 .satisfies(e -> assertThat(((StartupException) e).hint()).contains("restore"));

@@ -27,7 +27,7 @@ class LinksTest {
     void prepare() throws Exception {
         quorum = new TestQuorum(root, 3, SnapshotPolicy.defaults());
         for (int member = 1; member <= 3; member++) {
-            quorum.standings.put(TestQuorum.node(member), new TestStanding());
+            quorum.standings.put(TestQuorum.node(member), new TestRevocationCheck());
         }
     }
 

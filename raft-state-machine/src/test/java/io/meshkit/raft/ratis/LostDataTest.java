@@ -9,7 +9,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -114,7 +114,7 @@ class LostDataTest {
     private static void awaitKnown(TestQuorum quorum, NodeId by, NodeId member) {
         TestQuorum.await(by + " to know " + member, () -> {
             try {
-                Starts shown = Starts.read(quorum.directory(member));
+                Incarnations shown = Incarnations.read(quorum.directory(member));
                 String known = Files.readString(quorum.directory(by).resolve("known-starts"));
                 return known.contains(member + " 0 " + shown.count() + " "
                         + Long.toHexString(shown.ids().getLast()));

@@ -64,8 +64,8 @@ class RaftPortTest {
     @BeforeEach
     void start() throws Exception {
         quorum = new TestQuorum(root, 3, SnapshotPolicy.defaults());
-        quorum.standings.put(FOLLOWER, new TestStanding());
-        quorum.standings.put(LEADER, new TestStanding());
+        quorum.standings.put(FOLLOWER, new TestRevocationCheck());
+        quorum.standings.put(LEADER, new TestRevocationCheck());
         follower = quorum.start(FOLLOWER);
         leader = quorum.config(LEADER);
         target = leader.members().getFirst();
@@ -119,7 +119,7 @@ class RaftPortTest {
     @Test
     void link_answersNobodyWithoutACertificateOfTheQuorum() throws Exception {
         RaftTls stranger = new TestCa("raft")
-                .issueLive(Files.createDirectory(root.resolve("stranger")), LEADER.value(), new TestStanding());
+                .issueLive(Files.createDirectory(root.resolve("stranger")), LEADER.value(), new TestRevocationCheck());
         try (Socket foreign = link(live(stranger).keys());
                 Socket anonymous = link();
                 Socket member = link(live(leader.tls().orElseThrow()).keys())) {

@@ -1,6 +1,6 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.raft.PeerStanding;
+import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.RaftTls;
 import java.io.IOException;
 import java.io.Writer;
@@ -60,7 +60,7 @@ final class TestCa {
     }
 
     /** The same with managers in place of the files, which ask whether the certificates of others hold. */
-    RaftTls issueLive(Path directory, String member, PeerStanding standing) throws IOException {
+    RaftTls issueLive(Path directory, String member, RevocationCheck standing) throws IOException {
         KeyPair memberKeys = keyPair();
         RaftTls files = issue(directory, member);
         try {

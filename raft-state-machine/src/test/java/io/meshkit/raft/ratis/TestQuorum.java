@@ -22,7 +22,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.SnapshotPolicy;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.TestState;
 import io.meshkit.raft.election.PortProbe;
 import io.meshkit.storage.Cursor;
@@ -101,7 +101,7 @@ public final class TestQuorum implements AutoCloseable {
     private volatile CountDownLatch fetchGate = new CountDownLatch(0);
 
     /** Whose certificates hold in a member's view; of members that are not named here, nobody asks. */
-    final Map<NodeId, TestStanding> standings = new ConcurrentHashMap<>();
+    final Map<NodeId, TestRevocationCheck> standings = new ConcurrentHashMap<>();
 
     /** How a member looks at ports, if not really. */
     final Map<NodeId, PortProbe> probes = new ConcurrentHashMap<>();
@@ -132,7 +132,7 @@ public final class TestQuorum implements AutoCloseable {
     ReplicaConfig config(NodeId node) throws IOException {
         Path directory = Files.createDirectories(root.resolve(node.value()));
         Path files = Files.createDirectories(root.resolve("tls-" + node));
-        TestStanding standing = standings.get(node);
+        TestRevocationCheck standing = standings.get(node);
         RaftTls tls = standing == null ? ca.issue(files, node.value()) : ca.issueLive(files, node.value(), standing);
         RaftLimits limits = RaftLimits.defaults();
         return ReplicaConfig.of(node, clusterId, members, directory, tls)
@@ -403,7 +403,7 @@ public final class TestQuorum implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Optional<String>> greet(NodeId member, Starts starts, long timeoutMs) {
+        public CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
             RatisReplica replica = running.get(member);
             return replica == null
                     ? CompletableFuture.failedFuture(new IOException(member + " does not answer"))

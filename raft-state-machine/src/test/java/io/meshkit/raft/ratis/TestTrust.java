@@ -1,6 +1,6 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.raft.PeerStanding;
+import io.meshkit.raft.RevocationCheck;
 import java.net.Socket;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
@@ -11,9 +11,9 @@ import javax.net.ssl.X509ExtendedTrustManager;
 /** Trusts whom another trusts, as long as their certificates hold. */
 final class TestTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager trust;
-    private final PeerStanding standing;
+    private final RevocationCheck standing;
 
-    TestTrust(X509ExtendedTrustManager trust, PeerStanding standing) {
+    TestTrust(X509ExtendedTrustManager trust, RevocationCheck standing) {
         this.trust = trust;
         this.standing = standing;
     }

@@ -1,7 +1,7 @@
 package io.meshkit.server.access;
 
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.access.WaysIn;
+import io.meshkit.domain.access.AdminAccess;
 import io.meshkit.storage.StoreView;
 import java.time.Instant;
 import java.util.Optional;
@@ -17,7 +17,7 @@ public final class AdminHorizon {
     static final long WARNING_MS = TimeUnit.DAYS.toMillis(14);
 
     private final LongSupplier clockMs;
-    private volatile Found found = new Found(-1, WaysIn.NONE);
+    private volatile Found found = new Found(-1, AdminAccess.NONE);
 
     private record Found(long accessRevision, long untilMs) {}
 
@@ -29,7 +29,7 @@ public final class AdminHorizon {
     /** Seconds from now; 0: nobody can administer it, infinite: it has no end, or there are no access records yet. */
     public double seconds(StoreView view) {
         long untilMs = untilMs(view);
-        return untilMs == WaysIn.LASTING
+        return untilMs == AdminAccess.LASTING
                 ? Double.POSITIVE_INFINITY
                 : Math.max(0, untilMs - clockMs.getAsLong()) / (double) TimeUnit.SECONDS.toMillis(1);
     }
@@ -37,7 +37,7 @@ public final class AdminHorizon {
     /** A warning for people, with what to do; empty: none. */
     public Optional<String> warning(StoreView view) {
         long untilMs = untilMs(view);
-        if (untilMs == WaysIn.LASTING || untilMs - clockMs.getAsLong() > WARNING_MS) {
+        if (untilMs == AdminAccess.LASTING || untilMs - clockMs.getAsLong() > WARNING_MS) {
             return Optional.empty();
         }
         return Optional.of(
@@ -52,12 +52,12 @@ public final class AdminHorizon {
     private long untilMs(StoreView view) {
         long revision = StateMeta.accessRevision(view);
         if (revision == 0) {
-            return WaysIn.LASTING;
+            return AdminAccess.LASTING;
         }
         Found last = found;
         if (last.accessRevision() != revision
-                || (last.untilMs() != WaysIn.NONE && last.untilMs() <= clockMs.getAsLong())) {
-            last = new Found(revision, WaysIn.until(view, clockMs.getAsLong()));
+                || (last.untilMs() != AdminAccess.NONE && last.untilMs() <= clockMs.getAsLong())) {
+            last = new Found(revision, AdminAccess.until(view, clockMs.getAsLong()));
             found = last;
         }
         return last.untilMs();

@@ -25,17 +25,17 @@ import org.jspecify.annotations.Nullable;
 public final class Authenticator {
     private final List<AuthenticationProvider> providers;
     private final AccessState access;
-    private final SecondLook secondLook;
+    private final AuthRecheck authRecheck;
     private final Denials denials;
 
     /**
      * @param providers in the order in which they are asked; those of bearer tokens first
      */
     public Authenticator(
-            List<AuthenticationProvider> providers, AccessState access, SecondLook secondLook, Denials denials) {
+            List<AuthenticationProvider> providers, AccessState access, AuthRecheck authRecheck, Denials denials) {
         this.providers = List.copyOf(providers);
         this.access = access;
-        this.secondLook = secondLook;
+        this.authRecheck = authRecheck;
         this.denials = denials;
     }
 
@@ -44,7 +44,7 @@ public final class Authenticator {
      */
     public Principal authorize(Presented presented, VerbRule rule) {
         Verdict verdict = judge(presented, rule);
-        if (verdict.refusal() != null && !isAnonymous(presented) && secondLook.look()) {
+        if (verdict.refusal() != null && !isAnonymous(presented) && authRecheck.look()) {
             verdict = judge(presented, rule);
         }
         if (verdict.refusal() != null) {

@@ -6,7 +6,7 @@ import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.ListQuorumMembersResponse;
@@ -29,7 +29,7 @@ public interface MemberCalls {
     CompletableFuture<ListQuorumMembersResponse> list(NodeId leader, long deadlineMs);
 
     /** Tells the member about this node's starts, like {@link io.meshkit.raft.PeerRpc#greet}. */
-    CompletableFuture<Optional<String>> greet(NodeId member, Starts starts, long timeoutMs);
+    CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs);
 
     CompletableFuture<ReturnResponse> comeBack(NodeId leader, ReturnRequest request, long deadlineMs);
 

@@ -9,7 +9,7 @@ import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaConfig;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.StartupException;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -83,7 +83,7 @@ public final class MemberReturn implements AutoCloseable {
             return Optional.empty();
         }
         return directory.others().stream()
-                .map(node -> calls.greet(node, Starts.none(0), ASK_MS).exceptionally(failure -> Optional.empty()))
+                .map(node -> calls.greet(node, Incarnations.none(0), ASK_MS).exceptionally(failure -> Optional.empty()))
                 .toList()
                 .stream()
                 .flatMap(answer -> answer.join().stream())

@@ -30,7 +30,7 @@ import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.server.bootstrap.RenewalCalls;
 import io.meshkit.server.disk.DiskCalls;
 import io.meshkit.server.members.MemberCalls;
@@ -172,7 +172,7 @@ public final class GrpcPeerRpc
     }
 
     @Override
-    public CompletableFuture<Optional<String>> greet(NodeId member, Starts starts, long timeoutMs) {
+    public CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
         GreetRequest request = GreetRequest.newBuilder()
                 .setAbsentSince(starts.absentSince())
                 .setCount(starts.count())

@@ -11,7 +11,7 @@ import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.Replica;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.server.bootstrap.RenewalAnswers;
 import io.meshkit.server.members.MemberAnswers;
 import io.meshkit.server.members.Upgrades;
@@ -62,7 +62,7 @@ public final class MemberNodeService extends MemberNodeServiceGrpc.MemberNodeSer
     @Override
     public void greet(GreetRequest request, StreamObserver<GreetResponse> observer) {
         LeaseNodeService.answer(observer, () -> {
-            Starts starts = new Starts(request.getAbsentSince(), request.getCount(), request.getIdsList());
+            Incarnations starts = new Incarnations(request.getAbsentSince(), request.getCount(), request.getIdsList());
             return GreetResponse.newBuilder()
                     .setObjection(replica.greeted(NodeGate.CALLER.get(), starts).orElse(""))
                     .build();

@@ -4,7 +4,7 @@ import io.grpc.netty.GrpcSslContexts;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftTls;
 import io.meshkit.server.config.ServerConfig;
-import io.meshkit.server.node.NodeStanding.Standing;
+import io.meshkit.server.node.MemberRevocationCheck.Standing;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
@@ -42,13 +42,13 @@ public final class MemberTls {
     private record Contexts(SslContext server, ServerTls material, Map<String, SslContext> clients) {}
 
     private final ServerConfig config;
-    private final NodeStanding standing;
+    private final MemberRevocationCheck standing;
     private final ReloadableManagers raft;
     private final OutgoingConnections toRaftPorts = new OutgoingConnections();
     private final OutgoingConnections toNodePorts = new OutgoingConnections();
     private volatile Contexts current;
 
-    private MemberTls(ServerConfig config, NodeStanding standing, ServerTls tls) {
+    private MemberTls(ServerConfig config, MemberRevocationCheck standing, ServerTls tls) {
         this.config = config;
         this.standing = standing;
         this.raft = new ReloadableManagers(tls);
@@ -62,7 +62,7 @@ public final class MemberTls {
      * @throws IOException if a file cannot be read
      * @throws IllegalArgumentException if the certificates are not valid
      */
-    public static MemberTls open(ServerConfig config, NodeStanding standing) throws IOException {
+    public static MemberTls open(ServerConfig config, MemberRevocationCheck standing) throws IOException {
         return new MemberTls(config, standing, files(config).read());
     }
 

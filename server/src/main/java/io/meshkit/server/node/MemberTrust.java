@@ -1,6 +1,6 @@
 package io.meshkit.server.node;
 
-import io.meshkit.server.node.NodeStanding.Standing;
+import io.meshkit.server.node.MemberRevocationCheck.Standing;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.transport.tls.TrustedCas;
 import java.net.Socket;
@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
 final class MemberTrust extends X509ExtendedTrustManager {
     private final X509TrustManager authority;
     private final Predicate<String> expected;
-    private final NodeStanding standing;
+    private final MemberRevocationCheck standing;
     private final OutgoingConnections outgoing;
 
     private MemberTrust(
             X509TrustManager authority,
             Predicate<String> expected,
-            NodeStanding standing,
+            MemberRevocationCheck standing,
             OutgoingConnections outgoing) {
         this.authority = authority;
         this.expected = expected;
@@ -43,7 +43,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
     static MemberTrust of(
             X509Certificate[] authorities,
             Predicate<String> expected,
-            NodeStanding standing,
+            MemberRevocationCheck standing,
             OutgoingConnections outgoing)
             throws GeneralSecurityException {
         return new MemberTrust(TrustedCas.of(List.of(authorities)), expected, standing, outgoing);

@@ -51,10 +51,10 @@ final class NodeGate implements ServerInterceptor {
     private static final String CHECKPOINT = "meshkit.internal.v1.NodeService/FetchCheckpoint";
 
     private final Replica replica;
-    private final NodeStanding standing;
+    private final MemberRevocationCheck standing;
     private final InstantSource clock;
 
-    NodeGate(Replica replica, NodeStanding standing, InstantSource clock) {
+    NodeGate(Replica replica, MemberRevocationCheck standing, InstantSource clock) {
         this.replica = replica;
         this.standing = standing;
         this.clock = clock;

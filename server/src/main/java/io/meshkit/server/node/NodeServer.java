@@ -35,7 +35,7 @@ public final class NodeServer implements AutoCloseable {
     public static NodeServer start(
             ServerConfig config,
             MemberTls tls,
-            NodeStanding standing,
+            MemberRevocationCheck standing,
             Replica replica,
             Leadership leadership,
             QuorumStatus status,

@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 /** Adds a check for removed nodes and revoked certificates to another trust manager, for the Raft port. Thread: any. */
 final class StandingTrust extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager trust;
-    private final NodeStanding standing;
+    private final MemberRevocationCheck standing;
     private final OutgoingConnections outgoing;
 
     /** @param outgoing is told about the connections that this node opens */
-    StandingTrust(X509ExtendedTrustManager trust, NodeStanding standing, OutgoingConnections outgoing) {
+    StandingTrust(X509ExtendedTrustManager trust, MemberRevocationCheck standing, OutgoingConnections outgoing) {
         this.trust = trust;
         this.standing = standing;
         this.outgoing = outgoing;

@@ -7,7 +7,7 @@ import io.meshkit.server.config.FileProblem;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.jwt.JwksSource;
 import io.meshkit.server.node.MemberTls;
-import io.meshkit.server.node.NodeStanding;
+import io.meshkit.server.node.MemberRevocationCheck;
 import io.meshkit.server.probes.NodeProbes;
 import io.meshkit.server.replication.LinkIdentity;
 import io.omnirelay.transport.ServerTls;
@@ -45,7 +45,7 @@ record FileChecks(List<String> problems, List<String> notices) {
                     new ListenerTls(tls, new ListenerTls.Modes(rules.https(), rules.http3(), rules.grpc()), false);
         });
         checks.certificates("tls.raft", MemberTls.files(config), true, now, tls -> {
-            MemberTls unused = MemberTls.open(config, new NodeStanding(config.spiffeId("")));
+            MemberTls unused = MemberTls.open(config, new MemberRevocationCheck(config.spiffeId("")));
         });
         checks.access(config);
         checks.jwtKeys(config);

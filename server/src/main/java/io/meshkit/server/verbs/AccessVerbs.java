@@ -72,7 +72,7 @@ public final class AccessVerbs {
                             .build());
         }
         Caller whom = asked;
-        Question question = new Question(verb, request);
+        AccessReview question = new AccessReview(verb, request);
         return reads.at(request.getRead(), deadline, (view, info) -> answer(view, info, whom, question));
     }
 
@@ -83,7 +83,7 @@ public final class AccessVerbs {
         return groups;
     }
 
-    private CanIResponse answer(StoreView view, ReadInfo info, Caller whom, Question question) {
+    private CanIResponse answer(StoreView view, ReadInfo info, Caller whom, AccessReview question) {
         Grants grants = access.grants(view, whom);
         long nowMs = access.clock().millis();
         VerbRule rule = question.verb().access();

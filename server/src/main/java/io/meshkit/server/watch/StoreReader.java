@@ -5,7 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.query.InitialState;
-import io.meshkit.domain.query.Past;
+import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.raft.Replica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
@@ -52,8 +52,8 @@ final class StoreReader {
     }
 
     private void state(Watcher watcher, StoreView snapshot) {
-        switch (Past.at(snapshot, watcher.stateRevision())) {
-            case Past.Seen.View(StoreView view) -> {
+        switch (HistoricalView.at(snapshot, watcher.stateRevision())) {
+            case HistoricalView.Seen.View(StoreView view) -> {
                 InitialState.Piece piece = InitialState.read(view, watcher.filter(), watcher.statePlace());
                 WatchResponse response = WatchResponse.newBuilder()
                         .setRevision(watcher.stateRevision())
@@ -61,11 +61,11 @@ final class StoreReader {
                         .build();
                 watcher.state(response, piece.lastKey(), piece.more());
             }
-            case Past.Seen.Gone(ErrorDetail error) -> {
+            case HistoricalView.Seen.Gone(ErrorDetail error) -> {
                 metrics.compacted();
                 watcher.fail(new RegistryException(error));
             }
-            case Past.Seen.Ahead(long revision) ->
+            case HistoricalView.Seen.Ahead(long revision) ->
                 throw new IllegalStateException("the state went back from revision " + revision);
         }
     }

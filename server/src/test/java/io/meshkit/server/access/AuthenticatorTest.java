@@ -40,7 +40,7 @@ class AuthenticatorTest {
         authenticator = new Authenticator(
                 List.of(new TokenProvider(state, TestAccess.uses()), new MtlsProvider(null, NodeClock.system())),
                 state,
-                SecondLook.NEVER,
+                AuthRecheck.NEVER,
                 new Denials(metrics, book));
     }
 

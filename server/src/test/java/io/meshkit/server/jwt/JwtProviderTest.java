@@ -30,7 +30,7 @@ import io.meshkit.server.access.Authenticator;
 import io.meshkit.server.access.MtlsProvider;
 import io.meshkit.server.access.Presented;
 import io.meshkit.server.access.Principal;
-import io.meshkit.server.access.SecondLook;
+import io.meshkit.server.access.AuthRecheck;
 import io.meshkit.server.access.TestAccess;
 import io.meshkit.server.access.TokenProvider;
 import io.meshkit.server.clock.NodeClock;
@@ -102,7 +102,7 @@ class JwtProviderTest {
                         new TokenProvider(access, TestAccess.uses()),
                         new MtlsProvider(null, NodeClock.system())),
                 access,
-                SecondLook.NEVER,
+                AuthRecheck.NEVER,
                 TestAccess.denials());
     }
 

@@ -26,7 +26,7 @@ final class NodePorts {
     static NodeServer open(
             ServerConfig config,
             MemberTls tls,
-            NodeStanding standing,
+            MemberRevocationCheck standing,
             FakeReplica replica,
             DiskGate disk,
             List<BindableService> services,

@@ -16,7 +16,7 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.Starts;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
@@ -200,7 +200,7 @@ class PeerCallsTest {
     /** As of an older version: this node port has no such service. */
     @Test
     void greeting_toAMemberThatDoesNotKnowIt_meetsNoObjection() throws Exception {
-        assertThat(get(calls.greet(SERVER, Starts.none(0), 5_000))).isEmpty();
+        assertThat(get(calls.greet(SERVER, Incarnations.none(0), 5_000))).isEmpty();
     }
 
     @Test
@@ -294,7 +294,7 @@ class PeerCallsTest {
         assertThatThrownBy(() -> calls.fetchCheckpoint(SERVER, into)).isInstanceOf(IOException.class);
     }
 
-    private static NodeStanding standing(ServerConfig config) {
-        return new NodeStanding(config.spiffeId(""));
+    private static MemberRevocationCheck standing(ServerConfig config) {
+        return new MemberRevocationCheck(config.spiffeId(""));
     }
 }

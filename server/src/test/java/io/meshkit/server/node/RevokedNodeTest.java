@@ -70,7 +70,7 @@ class RevokedNodeTest {
             records.joined("node-1", SERIALS.get(0));
             records.joined("node-2", SERIALS.get(1));
         }
-        NodeStanding standing = standing(prefix, ofServer);
+        MemberRevocationCheck standing = standing(prefix, ofServer);
         server = NodePorts.open(
                 configs.get(0),
                 MemberTls.open(configs.get(0), standing),
@@ -85,8 +85,8 @@ class RevokedNodeTest {
         get(calls.currentTerm(SERVER, 10_000));
     }
 
-    private static NodeStanding standing(String prefix, FakeReplica replica) {
-        NodeStanding standing = new NodeStanding(prefix);
+    private static MemberRevocationCheck standing(String prefix, FakeReplica replica) {
+        MemberRevocationCheck standing = new MemberRevocationCheck(prefix);
         standing.attach(replica);
         replica.listen(standing);
         return standing;

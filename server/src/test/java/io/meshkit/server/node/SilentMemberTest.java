@@ -71,8 +71,8 @@ class SilentMemberTest {
         get(calls.currentTerm(SERVER, 20_000));
     }
 
-    private static NodeStanding standing(ServerConfig config) {
-        return new NodeStanding(config.spiffeId(""));
+    private static MemberRevocationCheck standing(ServerConfig config) {
+        return new MemberRevocationCheck(config.spiffeId(""));
     }
 
     @AfterEach

@@ -56,7 +56,7 @@ public final class Growth {
         long began = System.nanoTime();
         Fill.keys(driver, from, shards, stamps, run.progress().of(shards - from));
         double seconds = (System.nanoTime() - began) / 1e9;
-        Calm.Outcome calm = Calm.await(run.nodes(), plan.calmWithin());
+        IdleWait.Outcome calm = IdleWait.await(run.nodes(), plan.calmWithin());
         run.say("%,d shards: written in %.1f s; the nodes: %s", shards, seconds, calm.describe());
         SizeStep step = new SizeStep(
                 shards, shards - from, seconds, calm, List.of(), run.nodes().dataBytes());

@@ -147,7 +147,7 @@ public final class GrowthResults {
         return json;
     }
 
-    private static JsonObject calmJson(Calm.Outcome calm) {
+    private static JsonObject calmJson(IdleWait.Outcome calm) {
         JsonObject json = new JsonObject();
         json.addProperty("seconds", calm.seconds());
         json.addProperty("cores", Results.known(calm.cores()));

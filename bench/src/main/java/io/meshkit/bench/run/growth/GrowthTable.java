@@ -120,7 +120,7 @@ public final class GrowthTable {
                 Integer.toString(sample.wrong()));
     }
 
-    private static String calm(Calm.Outcome calm) {
+    private static String calm(IdleWait.Outcome calm) {
         if (Double.isNaN(calm.cores())) {
             return UNKNOWN;
         }

@@ -80,7 +80,7 @@ public final class GrowthWatches {
     }
 
     private WatchStep step(int watchers) throws InterruptedException {
-        Calm.Outcome calm = Calm.await(run.nodes(), plan.calmWithin());
+        IdleWait.Outcome calm = IdleWait.await(run.nodes(), plan.calmWithin());
         int namespaces = GrowthPlan.namespaces(watchers);
         run.say("%,d watchers of %,d namespaces; the nodes: %s", watchers, namespaces, calm.describe());
         try {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record WatchStep(
         int watchers,
         int namespaces,
-        Calm.Outcome calm,
+        IdleWait.Outcome calm,
         @Nullable WatchSample sample,
         String failure,
         long clientRssBytes) {

@@ -35,7 +35,7 @@ class GrowthReportTest {
             List.of(10, 100, 1_000),
             200,
             Duration.ofMinutes(2));
-    private static final Calm.Outcome CALM = new Calm.Outcome(3, 0.1, true);
+    private static final IdleWait.Outcome CALM = new IdleWait.Outcome(3, 0.1, true);
 
     private final GrowthResults results = results(NODES);
 
@@ -56,7 +56,7 @@ class GrowthReportTest {
                         10_000,
                         9_000,
                         4.25,
-                        new Calm.Outcome(120, 0.9, false),
+                        new IdleWait.Outcome(120, 0.9, false),
                         List.of(),
                         List.of(50L << 20, 60L << 20))
                 .with(sample(Work.PUT, 1_900, 950, 600, Map.of("OVERLOADED", 3L)))
@@ -102,7 +102,7 @@ class GrowthReportTest {
     @Test
     void report_nodesElsewhere_saysThatTheirCostIsUnknown() {
         GrowthResults elsewhere = results(List.of());
-        elsewhere.put(new SizeStep(10, 10, 1, new Calm.Outcome(0, Double.NaN, false), List.of(), List.of())
+        elsewhere.put(new SizeStep(10, 10, 1, new IdleWait.Outcome(0, Double.NaN, false), List.of(), List.of())
                 .with(sample(List.of(), Work.PUT, 5, 0, 0, Map.of())));
         elsewhere.add(watched(10, 4, 0));
         assertThat(GrowthTable.of(elsewhere))

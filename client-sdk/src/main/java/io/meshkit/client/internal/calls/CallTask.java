@@ -51,7 +51,7 @@ public final class CallTask<Q extends Message, R extends Message>
     private final Q request;
     private final CallSettings settings;
     private final CallObserver observer;
-    private final Itinerary itinerary;
+    private final RegionRoute regionRoute;
     private final long startNanos;
     private final long deadlineNanos;
     private final boolean prefersLeader;
@@ -87,7 +87,7 @@ public final class CallTask<Q extends Message, R extends Message>
         this.request = traits.withRequestId(request);
         this.settings = settings;
         this.observer = observer;
-        this.itinerary = new Itinerary(context, traits.reach().narrowedBy(request), settings.node());
+        this.regionRoute = new RegionRoute(context, traits.reach().narrowedBy(request), settings.node());
         this.startNanos = context.nanoTime();
         this.deadlineNanos = startNanos + settings.deadline().toNanos();
         this.prefersLeader = traits.prefersLeader(request);
@@ -109,9 +109,9 @@ public final class CallTask<Q extends Message, R extends Message>
 
     @Override
     public boolean look(long nowNanos) {
-        boolean slow = itinerary.follows() && nowNanos - startNanos >= SLOW_NANOS;
+        boolean slow = regionRoute.follows() && nowNanos - startNanos >= SLOW_NANOS;
 
-        if (slow && settings.retries() && itinerary.isAstray()) {
+        if (slow && settings.retries() && regionRoute.needsReroute()) {
             // Another region is the primary now. An attempt that has no route yet fails by itself.
             inFlight.keySet().stream().filter(each -> each.negotiated() != null).forEach(CallAttempt::cancel);
         }
@@ -179,7 +179,7 @@ public final class CallTask<Q extends Message, R extends Message>
             if (attempt.takeOver()) {
                 giveUp(Failures.unanswered(attempt.node()), info(attempt));
             }
-        } else if (settings.retries() && itinerary.node() == null && (unhealthy || isLate(attempt, now))) {
+        } else if (settings.retries() && regionRoute.node() == null && (unhealthy || isLate(attempt, now))) {
             hedge(attempt);
         }
     }
@@ -196,13 +196,13 @@ public final class CallTask<Q extends Message, R extends Message>
         Set<NodeChannel> asked =
                 inFlight.keySet().stream().map(CallAttempt::node).collect(Collectors.toSet());
         boolean overlaps = traits.hedging() != Hedging.NEVER;
-        if (!itinerary.router().hasServingBesides(asked) || !(overlaps || slow.withdraw()) || !slow.takeOver()) {
+        if (!regionRoute.router().hasServingBesides(asked) || !(overlaps || slow.withdraw()) || !slow.takeOver()) {
             return;
         }
         if (!overlaps) {
             inFlight.remove(slow);
         } else if (!traits.safe() && doubted == null) {
-            doubted = itinerary.router();
+            doubted = regionRoute.router();
         }
         tried.clear();
         tried.addAll(asked);
@@ -245,9 +245,9 @@ public final class CallTask<Q extends Message, R extends Message>
     /** The permission for the next attempt; null if the call waits for one, or is over. */
     private @Nullable AttemptPermit nextTurn() {
         while (true) {
-            NodeRouter router = itinerary.next();
-            NodeChannel only = itinerary.only();
-            if (only == null && itinerary.node() != null) {
+            NodeRouter router = regionRoute.next();
+            NodeChannel only = regionRoute.only();
+            if (only == null && regionRoute.node() != null) {
                 broken(unknownNode());
                 return null;
             }
@@ -270,7 +270,7 @@ public final class CallTask<Q extends Message, R extends Message>
         }
         PermitQueue permits = context.permits();
         Waiter waiter =
-                permits.await(router, only, this::attempt, () -> !router.isClosed(only) || itinerary.isAstray());
+                permits.await(router, only, this::attempt, () -> !router.isClosed(only) || regionRoute.needsReroute());
         if (waiter == null) {
             return false;
         }
@@ -301,7 +301,7 @@ public final class CallTask<Q extends Message, R extends Message>
                 "Known nodes: "
                         + String.join(
                                 ", ",
-                                itinerary.router().nodes().stream()
+                                regionRoute.router().nodes().stream()
                                         .map(NodeChannel::node)
                                         .toList()));
     }
@@ -315,8 +315,8 @@ public final class CallTask<Q extends Message, R extends Message>
         if (tookNanos < NodeHealth.CALL_INTERVAL_NANOS || traits.hedging() == Hedging.IF_LATE) {
             context.latency().add(tookNanos);
         }
-        itinerary.accepted(attempt.node(), false);
-        context.observe(itinerary.router(), attempt.node(), traits, response);
+        regionRoute.accepted(attempt.node(), false);
+        context.observe(regionRoute.router(), attempt.node(), traits, response);
         ResponseInfo info = Objects.requireNonNull(info(attempt));
         if (finish(new CallReport(method.getBareMethodName(), info, response, null))) {
             result.complete(new Reply<>(response, info));
@@ -331,25 +331,25 @@ public final class CallTask<Q extends Message, R extends Message>
         }
         NodeChannel node = attempt.node();
         if (!failure.fromNode() || failure.isAboutQuorum()) {
-            itinerary.router().notLeader(node);
+            regionRoute.router().notLeader(node);
         }
-        itinerary.router().learnLeader(failure.detail().getLeaderHint());
+        regionRoute.router().learnLeader(failure.detail().getLeaderHint());
         ErrorDetail detail = failure.detail();
         boolean doubt = failure.connected() && detail.getApplied() == Applied.APPLIED_UNKNOWN && !traits.safe();
         ResponseInfo info = info(attempt);
-        boolean onward = itinerary.leadsOn(node, failure)
+        boolean onward = regionRoute.leadsOn(node, failure)
                 && LeaseSplit.ofPrimary(LeaseSplit.ids(request), detail).isEmpty();
-        if (!settings.retries() || !(onward || mayRepeat(failure) || itinerary.mayTrustAnother(node, failure))) {
+        if (!settings.retries() || !(onward || mayRepeat(failure) || regionRoute.mayTrustAnother(node, failure))) {
             giveUp(failure, info);
             return;
         }
         if (doubt && doubted == null) {
-            doubted = itinerary.router();
+            doubted = regionRoute.router();
         }
         lastFailure = failure;
         lastInfo = info;
         tried.add(node);
-        long pauseNanos = onward || itinerary.isAstray() ? itinerary.pauseNanos() : pauseNanos(failure);
+        long pauseNanos = onward || regionRoute.needsReroute() ? regionRoute.pauseNanos() : pauseNanos(failure);
         if (deadlineNanos - context.nanoTime() <= pauseNanos) {
             giveUp(failure, info);
         } else if (pauseNanos == 0) {
@@ -373,8 +373,8 @@ public final class CallTask<Q extends Message, R extends Message>
             return false;
         }
         return code.retryable()
-                || (itinerary.node() == null
-                        && ++faults < itinerary.router().nodes().size());
+                || (regionRoute.node() == null
+                        && ++faults < regionRoute.router().nodes().size());
     }
 
     /**
@@ -385,9 +385,9 @@ public final class CallTask<Q extends Message, R extends Message>
         ErrorDetail detail = failure.detail();
         String hint = detail.getLeaderHint();
         boolean elsewhere = !hint.isEmpty()
-                && itinerary.node() == null
-                && itinerary.router().find(hint) != null
-                && !tried.contains(itinerary.router().find(hint));
+                && regionRoute.node() == null
+                && regionRoute.router().find(hint) != null
+                && !tried.contains(regionRoute.router().find(hint));
         if (elsewhere) {
             return 0;
         }
@@ -395,14 +395,14 @@ public final class CallTask<Q extends Message, R extends Message>
             return TimeUnit.SECONDS.toNanos(detail.getRetryDelay().getSeconds())
                     + detail.getRetryDelay().getNanos();
         }
-        NodeRouter router = itinerary.router();
-        boolean roundOver = itinerary.node() != null || router.isRoundOver(tried);
+        NodeRouter router = regionRoute.router();
+        boolean roundOver = regionRoute.node() != null || router.isRoundOver(tried);
         boolean busy = ErrorCode.ofName(detail.getCode()) == ErrorCode.OVERLOADED;
         if (!roundOver && !busy) {
             return 0;
         }
         tried.clear();
-        if (!failure.connected() && router.isClosed(itinerary.only())) {
+        if (!failure.connected() && router.isClosed(regionRoute.only())) {
             return 0;
         }
         return Backoff.nanos(context.retryPolicy(), rounds++);
@@ -413,7 +413,7 @@ public final class CallTask<Q extends Message, R extends Message>
      * a refusal at a node's door, the word of another region, or no answer, does not.
      */
     private void giveUp(Failure failure, @Nullable ResponseInfo info) {
-        ErrorDetail detail = itinerary.explained(failure, Failures.withEarlierReason(failure, lastFailure));
+        ErrorDetail detail = regionRoute.explained(failure, Failures.withEarlierReason(failure, lastFailure));
         if (doubted != null && detail.getApplied() != Applied.APPLIED_UNKNOWN) {
             switch (failure.code()) {
                 case UNAUTHENTICATED, FORBIDDEN, LIMIT_EXCEEDED, INVALID_REQUEST ->
@@ -428,7 +428,7 @@ public final class CallTask<Q extends Message, R extends Message>
                                     detail.getHint())
                             .build();
                 default -> {
-                    if (detail.hasPrimary() || !failure.fromNode() || doubted != itinerary.router()) {
+                    if (detail.hasPrimary() || !failure.fromNode() || doubted != regionRoute.router()) {
                         detail = detail.toBuilder()
                                 .setApplied(Applied.APPLIED_UNKNOWN)
                                 .build();

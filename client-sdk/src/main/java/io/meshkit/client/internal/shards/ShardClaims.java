@@ -25,7 +25,7 @@ public final class ShardClaims {
     private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final Steps steps;
-    private final SureCalls calls;
+    private final IdempotentRetry calls;
     private final Lane<ClaimShardsRequest> claims;
     private final Lane<ReleaseShardsRequest> releases;
     private long lease;
@@ -38,7 +38,7 @@ public final class ShardClaims {
 
     private record Wish(ShardClaim claim, Outcome outcome) {}
 
-    public ShardClaims(Steps steps, SureCalls calls, String namespace, String nodeId) {
+    public ShardClaims(Steps steps, IdempotentRetry calls, String namespace, String nodeId) {
         this.steps = steps;
         this.calls = calls;
         this.claims = new Lane<>(

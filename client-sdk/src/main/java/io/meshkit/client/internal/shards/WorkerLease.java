@@ -37,7 +37,7 @@ public final class WorkerLease {
 
     private final OwnerContext context;
     private final Steps steps;
-    private final SureCalls calls;
+    private final IdempotentRetry calls;
     private final Worker worker;
     private final Duration ttl;
     private final Consumer<Runnable> oncePeerIsRegistered;
@@ -68,7 +68,7 @@ public final class WorkerLease {
     public WorkerLease(
             OwnerContext context,
             Steps steps,
-            SureCalls calls,
+            IdempotentRetry calls,
             Worker worker,
             Duration ttl,
             Consumer<Runnable> oncePeerIsRegistered,
@@ -200,7 +200,7 @@ public final class WorkerLease {
                     }
                     denied = failure != null
                             && Failures.isAboutCredential(
-                                    SureCalls.cause(failure).code());
+                                    IdempotentRetry.cause(failure).code());
                     if (failure != null) {
                         steps.later(() -> ask(round + 1), context.backoffNanos(Math.min(round, 62)));
                     } else if (answer.getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {

@@ -15,7 +15,7 @@ import io.meshkit.client.internal.calls.AttemptPermit;
 import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.Failures.Failure;
-import io.meshkit.client.internal.calls.Itinerary;
+import io.meshkit.client.internal.calls.RegionRoute;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeRouter;
 import io.meshkit.client.internal.calls.PermitQueue;
@@ -56,8 +56,8 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
     private final WatchSettings settings;
     private final WatchListener listener;
     private final Consumer<WatchTask<?>> ended;
-    private final WatchCourse course;
-    private final Itinerary itinerary;
+    private final WatchResumeState course;
+    private final RegionRoute regionRoute;
     private final Thread thread;
     private final CountDownLatch done = new CountDownLatch(1);
     private final Set<NodeChannel> tried = new HashSet<>();
@@ -89,10 +89,10 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         this.ended = ended;
         this.optionsField = field(request, WatchOptions.getDescriptor());
         this.options = (WatchOptions) request.getField(optionsField);
-        this.course = new WatchCourse(options, isLinearizable(request));
+        this.course = new WatchResumeState(options, isLinearizable(request));
         Reach reach = options.getQuorumId().isEmpty() ? Reach.ANY.narrowedBy(request) : Reach.HOME;
-        this.itinerary = new Itinerary(context, reach, settings.node());
-        this.region = itinerary.router();
+        this.regionRoute = new RegionRoute(context, reach, settings.node());
+        this.region = regionRoute.router();
         this.thread = new Thread(this, "meshkit-watch-" + method.getBareMethodName());
         thread.setDaemon(true);
     }
@@ -190,7 +190,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
             Failure met = connect(connection) ? deliver(connection) : credentialMissing;
             boolean over = closed || (met == null && options.getUntilSynced() && course.isSynced());
             Failure failure = met == null ? endedEarly(permit.node()) : met;
-            if (!over && failure != credentialMissing && !itinerary.isAstray()) {
+            if (!over && failure != credentialMissing && !regionRoute.needsReroute()) {
                 connection.failed(failure);
             }
             connection.cancel();
@@ -207,8 +207,8 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
 
     /** Positions are each quorum's own: in another region the watch begins anew. @return why it must not */
     private @Nullable RegistryException arrive() {
-        boolean moved = region != itinerary.router();
-        region = itinerary.router();
+        boolean moved = region != regionRoute.router();
+        region = regionRoute.router();
         boolean positioned = everOpened
                 || options.getFromRevision() > 0
                 || !options.getResumeToken().isEmpty();
@@ -225,7 +225,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
 
     @Override
     public synchronized boolean look(long nowNanos) {
-        if (stream != null && itinerary.isAstray()) {
+        if (stream != null && regionRoute.needsReroute()) {
             stream.interrupt(local(ErrorCode.NO_QUORUM, "the client has moved to another region", ""));
         }
         return false;
@@ -234,7 +234,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
     /** Leaves an unhealthy node, but only for one that is known to be better: the client itself may be the slow one. */
     private void leave(WatchStream<Q> connection) {
         NodeChannel node = connection.node();
-        if (itinerary.node() == null && itinerary.router().hasConfirmedBesides(node)) {
+        if (regionRoute.node() == null && regionRoute.router().hasConfirmedBesides(node)) {
             connection.interrupt(
                     local(ErrorCode.NO_QUORUM, "node " + node.endpoint() + " does not answer or cannot serve", ""));
         }
@@ -281,7 +281,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
                 return arrival.failure();
             }
             boolean before = course.isOpened();
-            WatchCourse.Verdict verdict = course.accept(message);
+            WatchResumeState.Verdict verdict = course.accept(message);
             if (!before && course.isOpened()) {
                 openedAtNanos = System.nanoTime();
                 opened(connection, message);
@@ -316,7 +316,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
 
     private void opened(WatchStream<Q> connection, WatchResponse message) {
         connection.answered();
-        itinerary.accepted(connection.node(), !options.getUntilSynced());
+        regionRoute.accepted(connection.node(), !options.getUntilSynced());
         context.ended(new CallReport(method.getBareMethodName(), connection.info(attempts), message.getOpened(), null));
         context.observer().watchConnected(method.getBareMethodName(), everOpened);
         attempts = 0;
@@ -327,8 +327,8 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
     /** Decides what follows the end of a connection, and waits as long as it must. @return why the watch has ended */
     private @Nullable RegistryException judge(WatchStream<Q> connection, Failure failure) throws InterruptedException {
         boolean onward =
-                itinerary.isAstray() || (failure != credentialMissing && itinerary.leadsOn(connection.node(), failure));
-        ErrorDetail detail = onward ? failure.detail() : itinerary.explained(failure, failure.detail());
+                regionRoute.needsReroute() || (failure != credentialMissing && regionRoute.leadsOn(connection.node(), failure));
+        ErrorDetail detail = onward ? failure.detail() : regionRoute.explained(failure, failure.detail());
         context.ended(new CallReport(method.getBareMethodName(), connection.info(attempts), null, detail));
         RegistryException cause = new RegistryException(detail);
         ResyncReason reason = resync(failure);
@@ -340,7 +340,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
             restart(reason, detail.getMessage());
         }
         tried.add(connection.node());
-        if (!itinerary.isAstray()) {
+        if (!regionRoute.needsReroute()) {
             pause(failure);
         }
         return null;
@@ -375,7 +375,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         if (failure == credentialMissing) {
             return !everOpened;
         }
-        if (itinerary.mayTrustAnother(node, failure)) {
+        if (regionRoute.mayTrustAnother(node, failure)) {
             return false;
         }
         return switch (failure.code()) {
@@ -391,12 +391,12 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
      */
     private void pause(Failure failure) throws InterruptedException {
         ErrorDetail detail = failure.detail();
-        NodeRouter router = itinerary.router();
+        NodeRouter router = regionRoute.router();
         boolean roundOver = settings.node() != null || router.isRoundOver(tried);
         long nanos = 0;
         if (roundOver) {
             tried.clear();
-            boolean away = !failure.connected() && router.isClosed(itinerary.only());
+            boolean away = !failure.connected() && router.isClosed(regionRoute.only());
             nanos = away ? 0 : Backoff.nanos(context.retryPolicy(), rounds++);
         }
         if (detail.hasRetryDelay() && (roundOver || detail.getCode().equals(ErrorCode.OVERLOADED.name()))) {
@@ -413,9 +413,9 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
     /** Waits for the permission for the next attempt; null if no such node is known. */
     private @Nullable AttemptPermit nextTurn() throws InterruptedException {
         while (true) {
-            NodeRouter router = itinerary.next();
-            NodeChannel only = itinerary.only();
-            if (only == null && itinerary.node() != null) {
+            NodeRouter router = regionRoute.next();
+            NodeChannel only = regionRoute.only();
+            if (only == null && regionRoute.node() != null) {
                 return null;
             }
             AttemptPermit permit = only == null ? router.pickAnew(false, tried) : only.enter();
@@ -430,7 +430,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         CountDownLatch woken = new CountDownLatch(1);
         PermitQueue permits = context.permits();
         Waiter waiter =
-                permits.await(router, only, woken::countDown, () -> !router.isClosed(only) || itinerary.isAstray());
+                permits.await(router, only, woken::countDown, () -> !router.isClosed(only) || regionRoute.needsReroute());
         if (waiter == null) {
             return;
         }

@@ -1,0 +1,77 @@
+package io.meshkit.raft;
+
+import io.meshkit.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * The starts of a member on one data directory, by which other members recognize the directory.
+ *
+ * <p>A restored old copy of a directory looks complete, but lacks what the member has acknowledged since. It also
+ * lacks the starts since then, which other members remember.
+ *
+ * @param absentSince log index of the configuration without this member after which the directory was begun anew; 0 if
+ *                    it was created when the member was new
+ * @param count       number of all starts
+ * @param ids         random ids of the latest starts, oldest first
+ */
+public record Incarnations(long absentSince, long count, List<Long> ids) {
+    /** Enough for a member that has not heard from this one for that many starts. */
+    static final int IDS_KEPT = 256;
+
+    private static final String FILE = "starts";
+
+    public Incarnations {
+        ids = List.copyOf(ids);
+        if (count < ids.size() || (count > 0 && ids.isEmpty())) {
+            throw new IllegalArgumentException(count + " starts with " + ids.size() + " ids");
+        }
+    }
+
+    /** A directory before its first start. */
+    public static Incarnations none(long absentSince) {
+        return new Incarnations(absentSince, 0, List.of());
+    }
+
+    public Incarnations next(long id) {
+        List<Long> all = new ArrayList<>(ids);
+        all.add(id);
+        return new Incarnations(absentSince, count + 1, all.subList(Math.max(0, all.size() - IDS_KEPT), all.size()));
+    }
+
+    /** Whether the start with that number had that id, as far as ids are kept. */
+    public boolean had(long number, long id) {
+        long position = number - 1 - (count - ids.size());
+        return number <= count && (position < 0 || ids.get((int) position) == id);
+    }
+
+    /** Reads the directory's starts; none if it has no such file because an earlier version created it. */
+    public static Incarnations read(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
+        if (!Files.exists(file)) {
+            return none(0);
+        }
+        try {
+            String[] fields = Files.readString(file).strip().split(" ", -1);
+            List<Long> ids = new ArrayList<>();
+            for (int i = 2; i < fields.length; i++) {
+                ids.add(Long.parseUnsignedLong(fields[i], 16));
+            }
+            return new Incarnations(Long.parseLong(fields[0]), Long.parseLong(fields[1]), ids);
+        } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
+            throw new IOException(file + " is damaged", e);
+        }
+    }
+
+    /** Writes the starts, durably. */
+    public void write(Path directory) throws IOException {
+        DurableFiles.replace(
+                directory.resolve(FILE),
+                absentSince + " " + count
+                        + ids.stream().map(id -> " " + Long.toHexString(id)).collect(Collectors.joining()) + "\n");
+    }
+}

@@ -1,0 +1,134 @@
+package io.meshkit.raft.identity;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.Membership;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.PeerRpc;
+import io.meshkit.raft.Progress;
+import io.meshkit.raft.Incarnations;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Checks that members run on their latest data directory and not on an old copy: this member's directory with the
+ * others, and theirs here.
+ *
+ * <p>Thread: any number; {@link #sweep} the sweeper's.
+ */
+public final class StaleDirectoryCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(StaleDirectoryCheck.class);
+
+    private final DataDirectory data;
+    private final KnownIncarnations known;
+    private final VoteGate gate;
+    private final Progress progress;
+    private final FatalHandler fatal;
+    private final Incarnations starts;
+    private final Set<NodeId> objectedTo = ConcurrentHashMap.newKeySet();
+
+    /** Records this start in the data directory. */
+    public StaleDirectoryCheck(DataDirectory data, VoteGate gate, Progress progress, FatalHandler fatal)
+            throws IOException {
+        this.data = data;
+        this.known = data.knownStarts();
+        this.gate = gate;
+        this.progress = progress;
+        this.fatal = fatal;
+        this.starts = data.begin();
+    }
+
+    public VoteGate gate() {
+        return gate;
+    }
+
+    /** Announces this start to the others; to be called with the clock's value at short intervals. */
+    public LongConsumer announcer(NodeId self, PeerRpc peers, Supplier<Membership> membership) {
+        return new IncarnationAnnouncer(self, starts, gate, peers, membership, this::stale)::sweep;
+    }
+
+    /** As {@link io.meshkit.raft.Replica#greeted}. */
+    public Optional<String> greeted(NodeId member, Incarnations shown) {
+        try {
+            Optional<String> objection = known.greeted(member, shown);
+            if (objection.isPresent() && objectedTo.add(member)) {
+                LOG.error(
+                        "{} was started on an old copy of its data directory: {}. If a majority works with old copies, what"
+                                + " was acknowledged since they were made is lost",
+                        member,
+                        objection.get());
+            }
+            return objection;
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INTERNAL,
+                    "the start of " + member + " cannot be remembered: " + e.getMessage(),
+                    "look at the disk of this node",
+                    e);
+        }
+    }
+
+    private void stale(NodeId by, String why) {
+        if (!gate.stale()) {
+            return;
+        }
+        LOG.error(
+                "the data directory is an old copy, says {}: {}. This node gives nobody its vote and comes back without"
+                        + " these data",
+                by,
+                why);
+        try {
+            data.lost();
+        } catch (IOException e) {
+            fatal.fatal("that the data are an old copy cannot be written down", e);
+            return;
+        }
+        fatal.restart("its data directory is an old copy: " + why);
+    }
+
+    /** Ends the return of a member that had lost its data, once a configuration that names it has been applied. */
+    public void sweep(Supplier<Membership> membership, NodeId self) {
+        if (!gate.isReturning()) {
+            return;
+        }
+        Membership members = membership.get();
+        if (!members.contains(self)
+                || members.logIndex() <= starts.absentSince()
+                || members.logIndex() > progress.applied().index()) {
+            return;
+        }
+        try {
+            data.returned();
+        } catch (IOException e) {
+            fatal.fatal("that this node is a member again cannot be written down", e);
+            return;
+        }
+        gate.returned();
+        LOG.info("{} is a member of the quorum again", self);
+    }
+
+    /** The log index from which this returning member was out of the quorum; empty if it is not returning. */
+    public Optional<Long> absentSince() {
+        return gate.isReturning() ? Optional.of(starts.absentSince()) : Optional.empty();
+    }
+
+    public Optional<String> trouble() {
+        if (gate.isReturning()) {
+            return Optional.of(
+                    "it lost its data and is being taken into the quorum again; it comes back by itself when a"
+                            + " majority of the others serves");
+        }
+        return gate.isOpen()
+                ? Optional.empty()
+                : Optional.of(
+                        "it has no vote yet: too few of the others answer on their node-to-node ports; start them, or"
+                                + " look at the network between them");
+    }
+}

@@ -1,0 +1,32 @@
+package io.meshkit.raft;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class IncarnationsTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void starts_outlastTheProcessAndKeepTheLastOnes() throws Exception {
+        assertThat(Incarnations.read(directory)).isEqualTo(Incarnations.none(0));
+        Incarnations many = Incarnations.none(7);
+        for (long id = 1; id <= Incarnations.IDS_KEPT + 10; id++) {
+            many = many.next(-id);
+        }
+        many.write(directory);
+        Incarnations read = Incarnations.read(directory);
+        assertThat(read).isEqualTo(many);
+        assertThat(read.ids()).hasSize(Incarnations.IDS_KEPT);
+        assertThat(read.had(read.count(), -read.count())).isTrue();
+        assertThat(read.had(read.count(), 5)).isFalse();
+        // Too long ago to say.
+        assertThat(read.had(3, 5)).isTrue();
+        assertThat(read.had(read.count() + 1, 5)).isFalse();
+        assertThat(List.of(read.absentSince(), read.count())).containsExactly(7L, Incarnations.IDS_KEPT + 10L);
+    }
+}
