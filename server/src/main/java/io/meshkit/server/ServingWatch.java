@@ -5,7 +5,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.verbs.status.Readiness;
 import io.omnirelay.transport.OmniRelayServer;
-import io.omnirelay.transport.grpc.wire.HealthChecks;
+import io.omnirelay.transport.internal.HealthChecks;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.concurrent.Executors;

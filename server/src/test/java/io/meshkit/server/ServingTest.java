@@ -20,7 +20,7 @@ import io.omnirelay.pki.Credential;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import io.omnirelay.transport.client.http3.Http3Channel;
-import io.omnirelay.transport.grpc.wire.HealthChecks;
+import io.omnirelay.transport.internal.HealthChecks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.omnirelay.transport.grpc.wire.HealthChecks;
+import io.omnirelay.transport.internal.HealthChecks;
 import java.time.Duration;
 import java.util.function.IntSupplier;
 

@@ -200,6 +200,7 @@ final class ShardsCommand {
                 response -> SimulationView.print(response, mesh.streams()));
     }
 
+    @IgnoredOptions("--consistency")
     @Command(description = "Creates those of the shards shard-0, shard-1, … that do not exist yet.")
     int create(
             @Parameters(paramLabel = "NAMESPACE", description = "The shards' namespace.") String namespace,

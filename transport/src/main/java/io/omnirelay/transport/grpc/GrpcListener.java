@@ -5,6 +5,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
 import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
@@ -16,9 +17,9 @@ import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.ConnectionLimit;
-import io.omnirelay.transport.http.Established;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.Http2Floods;
+import io.omnirelay.transport.internal.Established;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -42,6 +43,32 @@ public final class GrpcListener {
     private GrpcListener(Server server, Set<Channel> connections) {
         this.server = server;
         this.connections = connections;
+    }
+
+    /** As the other one, with the manager's health service as it is. */
+    public static GrpcListener start(
+            EventLoops loops,
+            String host,
+            int port,
+            SslContext tls,
+            TransportLimits limits,
+            TransportEvents events,
+            Collection<ServerServiceDefinition> services,
+            HealthStatusManager health,
+            List<ServerInterceptor> reflectionGuard,
+            Executor executor)
+            throws BindFailedException {
+        return start(
+                loops,
+                host,
+                port,
+                tls,
+                limits,
+                events,
+                services,
+                health.getHealthService().bindService(),
+                reflectionGuard,
+                executor);
     }
 
     /**

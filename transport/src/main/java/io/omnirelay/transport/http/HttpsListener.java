@@ -9,6 +9,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.Established;
 import io.omnirelay.transport.tls.ReloadableSslContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;

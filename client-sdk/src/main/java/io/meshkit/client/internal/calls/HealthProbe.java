@@ -10,7 +10,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.protobuf.ProtoUtils;
 import io.meshkit.client.internal.calls.NodeHealth.Probed;
-import io.omnirelay.transport.grpc.wire.HealthChecks;
+import io.omnirelay.transport.internal.HealthChecks;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;

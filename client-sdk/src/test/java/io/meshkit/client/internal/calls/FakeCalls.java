@@ -17,7 +17,7 @@ import io.meshkit.client.TransportStats;
 import io.meshkit.client.internal.threads.FakeTime;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.SharedTls;
-import io.omnirelay.transport.grpc.wire.HealthChecks;
+import io.omnirelay.transport.internal.HealthChecks;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.ArrayList;

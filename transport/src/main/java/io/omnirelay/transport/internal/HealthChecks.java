@@ -1,4 +1,4 @@
-package io.omnirelay.transport.grpc.wire;
+package io.omnirelay.transport.internal;
 
 import io.grpc.Metadata;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.omnirelay.transport.http;
+package io.omnirelay.transport.internal;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
