@@ -47,7 +47,8 @@ class HistoricalViewProperties {
                     assertThat(rows(past, table, true)).as(table.name()).isEqualTo(rows(then, table, true));
                 }
             });
-            assertThat(HistoricalView.at(registry.store, seen.lastKey() + 1)).isInstanceOf(HistoricalView.Seen.Ahead.class);
+            assertThat(HistoricalView.at(registry.store, seen.lastKey() + 1))
+                    .isInstanceOf(HistoricalView.Seen.Ahead.class);
             seen.values().forEach(StoreSnapshot::close);
         }
     }

@@ -95,7 +95,8 @@ class RestoreTest {
         assertThat(target.mutate(Make.register("p")).code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(target.dryRun(Make.register("p")).code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(StateMeta.incomplete(target.store)).isPresent();
-        assertThat(HistoricalView.at(target.store, StateMeta.revision(target.store))).isInstanceOf(HistoricalView.Seen.Gone.class);
+        assertThat(HistoricalView.at(target.store, StateMeta.revision(target.store)))
+                .isInstanceOf(HistoricalView.Seen.Gone.class);
 
         finish(target, 0);
         assertThat(target.mutate(Make.register("p")).error()).isNull();

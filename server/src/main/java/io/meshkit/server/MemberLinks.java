@@ -7,8 +7,8 @@ import io.meshkit.server.members.MemberDirectory;
 import io.meshkit.server.node.GrpcLeaseCalls;
 import io.meshkit.server.node.GrpcPeerRpc;
 import io.meshkit.server.node.MemberChannels;
-import io.meshkit.server.node.MemberTls;
 import io.meshkit.server.node.MemberRevocationCheck;
+import io.meshkit.server.node.MemberTls;
 import io.meshkit.server.node.RaftReconnect;
 import java.io.IOException;
 import java.util.concurrent.Executor;
@@ -20,7 +20,11 @@ import org.slf4j.LoggerFactory;
  * needs all this to start; {@link #follow} then lets its state decide about addresses and certificates.
  */
 record MemberLinks(
-        MemberRevocationCheck standing, MemberTls tls, MemberDirectory directory, MemberChannels channels, GrpcPeerRpc calls) {
+        MemberRevocationCheck standing,
+        MemberTls tls,
+        MemberDirectory directory,
+        MemberChannels channels,
+        GrpcPeerRpc calls) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
 
     static MemberLinks open(NodeContext node) throws IOException {

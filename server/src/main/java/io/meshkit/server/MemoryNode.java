@@ -86,10 +86,16 @@ final class MemoryNode implements AutoCloseable {
         MemberDirectory directory = new MemberDirectory(config);
         directory.attach(replica);
         ClientState clients = ClientState.of(node, replica, entries);
-        NodeAnswers answers =
-                NodeAnswers.over(replica, node, clients, directory, NoMemberClients.OTHERS, node.diskGate(), Optional::empty);
+        NodeAnswers answers = NodeAnswers.over(
+                replica, node, clients, directory, NoMemberClients.OTHERS, node.diskGate(), Optional::empty);
         ClientService.start(
-                node, clients, answers, NoMemberClients.OTHERS, Reloader.none(node.live(), clock), FatalHandler.HALT, Map::of);
+                node,
+                clients,
+                answers,
+                NoMemberClients.OTHERS,
+                Reloader.none(node.live(), clock),
+                FatalHandler.HALT,
+                Map::of);
         return new MemoryNode(closing, clock, replica, clients, answers);
     }
 

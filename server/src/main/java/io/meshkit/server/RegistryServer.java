@@ -99,7 +99,8 @@ public final class RegistryServer {
         try {
             LiveConfig live = new LiveConfig(loaded.config());
             Reloader reloader = new Reloader(sources, loaded.values(), live, clock);
-            NodeSupervisor node = NodeSupervisor.start(live, reloader, version(), clock, start, hook, FatalHandler.HALT);
+            NodeSupervisor node =
+                    NodeSupervisor.start(live, reloader, version(), clock, start, hook, FatalHandler.HALT);
             reloader.start();
             closeOnSignal(node, reloader, hook, () -> live.get().limits().shutdownTimeoutMs());
             return 0;

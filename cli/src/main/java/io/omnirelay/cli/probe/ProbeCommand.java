@@ -5,10 +5,10 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.v1.ProbeResult;
 import io.omnirelay.cli.mesh.GlobalOptions;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.mesh.Interrupt;
 import io.omnirelay.cli.mesh.ProbeTexts;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Streams;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -79,7 +79,16 @@ public final class ProbeCommand {
     }
 
     @Command(description = "Writes the report of a day or a week so far, as HTML and JSON, and names its page.")
-    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
+    @IgnoredOptions({
+        "--context",
+        "--timeout",
+        "--consistency",
+        "--node",
+        "--transport",
+        "--verbose",
+        "--json",
+        "--output"
+    })
     int report(
             @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
             @Option(names = "--day", paramLabel = "YYYY-MM-DD", description = "In UTC. Default: today.") @Nullable

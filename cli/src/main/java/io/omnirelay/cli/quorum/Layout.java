@@ -1,7 +1,7 @@
 package io.omnirelay.cli.quorum;
 
-import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.ContextResolver;
+import io.omnirelay.cli.LocalRegions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 

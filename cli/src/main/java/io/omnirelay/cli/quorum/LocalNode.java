@@ -5,8 +5,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.output.FileTrouble;
-import io.omnirelay.cli.quorum.StartupState.State;
 import io.omnirelay.cli.quorum.QuorumView.Seen;
+import io.omnirelay.cli.quorum.StartupState.State;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,7 +150,8 @@ final class LocalNode {
         }
         if (started.isAlive()) {
             process.stop(started.toHandle(), grace);
-            failed = new StartupState(node, State.NOT_BEGUN, false, said(node + " had not begun, and was stopped again"));
+            failed = new StartupState(
+                    node, State.NOT_BEGUN, false, said(node + " had not begun, and was stopped again"));
         }
     }
 

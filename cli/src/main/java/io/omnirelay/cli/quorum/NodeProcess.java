@@ -1,7 +1,7 @@
 package io.omnirelay.cli.quorum;
 
-import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.ContextResolver;
+import io.omnirelay.cli.Installation;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;

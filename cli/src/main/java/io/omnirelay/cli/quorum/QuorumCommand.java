@@ -2,9 +2,9 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.ContextResolver;
 import io.omnirelay.cli.ContextResolver.By;
+import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.StateDirectory;
 import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.Session;

@@ -96,8 +96,8 @@ record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<String> w
         NodeMarks marks = new NodeMarks(layout);
         List<String> others = marks.nodes().stream()
                 .filter(node -> marks.hasData(node) && !marks.isRemoved(node))
-                .filter(node ->
-                        survivor == null || !ContextResolver.isSame(layout.identity(node), survivor.resolve("identity")))
+                .filter(node -> survivor == null
+                        || !ContextResolver.isSame(layout.identity(node), survivor.resolve("identity")))
                 .toList();
         return others.isEmpty()
                 ? List.of()

@@ -2,8 +2,8 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.ContextResolver;
+import io.omnirelay.cli.LocalRegions;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;

@@ -2,10 +2,10 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.ContextResolver;
-import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.LocalRegions;
 import io.omnirelay.cli.mesh.IgnoredOptions;
+import io.omnirelay.cli.mesh.Session;
 import io.omnirelay.cli.output.Format;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,9 +2,9 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.omnirelay.cli.mesh.GlobalOptions;
+import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.mesh.Interrupt;
 import io.omnirelay.cli.mesh.Session;
-import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.output.Screen;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;

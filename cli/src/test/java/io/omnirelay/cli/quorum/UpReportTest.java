@@ -55,7 +55,8 @@ class UpReportTest {
 
     @Test
     void aFailure_is1_andSaysWhoServes() {
-        StartupState ended = new StartupState("node-3", State.ENDED, false, "node-3 ended with exit code 1:\n  it is so");
+        StartupState ended =
+                new StartupState("node-3", State.ENDED, false, "node-3 ended with exit code 1:\n  it is so");
 
         assertThat(print(Format.TABLE, true, ONE, TWO, ended)).isEqualTo(1);
         assertThat(err())
@@ -77,7 +78,8 @@ class UpReportTest {
     @Test
     void noMajorityInTime_is9() {
         StartupState waits = new StartupState("node-1", State.COMING, true, "node-1 is not ready yet");
-        StartupState slow = new StartupState("node-2", State.NOT_BEGUN, false, "node-2 had not begun, and was stopped again");
+        StartupState slow =
+                new StartupState("node-2", State.NOT_BEGUN, false, "node-2 had not begun, and was stopped again");
 
         assertThat(print(Format.TABLE, false, waits, slow)).isEqualTo(9);
         assertThat(err())
@@ -88,7 +90,8 @@ class UpReportTest {
 
     @Test
     void portsTaken_hasACodeOfItsOwn_inJsonAsWell() {
-        StartupState taken = new StartupState("node-3", State.PORTS_TAKEN, false, "node-3 was not started: port 1 in use");
+        StartupState taken =
+                new StartupState("node-3", State.PORTS_TAKEN, false, "node-3 was not started: port 1 in use");
 
         assertThat(print(Format.JSON, true, ONE, TWO, taken)).isEqualTo(1);
         assertThat(err()).startsWith("{").contains("\"code\":\"PORT_IN_USE\"");

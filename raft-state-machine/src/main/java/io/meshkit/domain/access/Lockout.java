@@ -29,15 +29,16 @@ final class Lockout {
         if (!AdminAccess.administers(before, AccessResolver.permissions(context.view(), before.getRole()))) {
             return null;
         }
-        boolean stays =
-                after != null && AdminAccess.administers(after, AccessResolver.permissions(context.view(), after.getRole()));
+        boolean stays = after != null
+                && AdminAccess.administers(after, AccessResolver.permissions(context.view(), after.getRole()));
         return refusal(
                 context, new Otherwise(before.getId(), "", "", stays ? after : null), "binding " + before.getId());
     }
 
     /** Why the role must not be changed in this way, or null. */
     static @Nullable ErrorDetail ofRole(CommandContext context, Role before, Role after) {
-        return AdminAccess.administers(before.getPermissionsList()) && !AdminAccess.administers(after.getPermissionsList())
+        return AdminAccess.administers(before.getPermissionsList())
+                        && !AdminAccess.administers(after.getPermissionsList())
                 ? refusal(context, new Otherwise("", before.getName(), "", null), "role " + before.getName())
                 : null;
     }

@@ -1,10 +1,10 @@
 package io.meshkit.raft.identity;
 
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
-import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.meshkit.raft.identity;
 
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
-import io.meshkit.raft.Incarnations;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.meshkit.raft.identity;
 
-import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Incarnations;
+import io.meshkit.raft.NodeId;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,8 +2,8 @@ package io.meshkit.raft.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Incarnations;
+import io.meshkit.raft.NodeId;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;

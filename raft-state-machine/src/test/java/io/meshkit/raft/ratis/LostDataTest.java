@@ -3,13 +3,13 @@ package io.meshkit.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LostData;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
-import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;

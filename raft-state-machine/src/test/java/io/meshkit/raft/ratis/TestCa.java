@@ -1,7 +1,7 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.RaftTls;
+import io.meshkit.raft.RevocationCheck;
 import java.io.IOException;
 import java.io.Writer;
 import java.math.BigInteger;

@@ -14,7 +14,12 @@ import java.util.Map;
  * @param dataBytes   of each local node's data directory before the works; empty: unknown
  */
 record SizeStep(
-        int shards, int written, double fillSeconds, IdleWait.Outcome calm, List<Sample> samples, List<Long> dataBytes) {
+        int shards,
+        int written,
+        double fillSeconds,
+        IdleWait.Outcome calm,
+        List<Sample> samples,
+        List<Long> dataBytes) {
 
     SizeStep with(Sample sample) {
         List<Sample> more = new ArrayList<>(samples);

@@ -49,8 +49,8 @@ class IdleWaitTest {
 
     @Test
     void await_nodesElsewhere_isUnknown() throws InterruptedException {
-        IdleWait.Outcome outcome =
-                IdleWait.await(new LocalNodes(Path.of("."), List.of(), ProcFiles.ofThisMachine()), Duration.ofMinutes(1));
+        IdleWait.Outcome outcome = IdleWait.await(
+                new LocalNodes(Path.of("."), List.of(), ProcFiles.ofThisMachine()), Duration.ofMinutes(1));
         assertThat(outcome.cores()).isNaN();
         assertThat(outcome.describe()).contains("unknown");
     }

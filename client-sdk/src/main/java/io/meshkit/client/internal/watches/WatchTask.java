@@ -15,12 +15,12 @@ import io.meshkit.client.internal.calls.AttemptPermit;
 import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.client.internal.calls.CallContext;
 import io.meshkit.client.internal.calls.Failures.Failure;
-import io.meshkit.client.internal.calls.RegionRoute;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeRouter;
 import io.meshkit.client.internal.calls.PermitQueue;
 import io.meshkit.client.internal.calls.PermitQueue.Waiter;
 import io.meshkit.client.internal.calls.Reach;
+import io.meshkit.client.internal.calls.RegionRoute;
 import io.meshkit.client.internal.calls.RegionScout;
 import io.meshkit.client.internal.watches.WatchStream.Arrival;
 import io.meshkit.v1.ErrorDetail;
@@ -326,8 +326,8 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
 
     /** Decides what follows the end of a connection, and waits as long as it must. @return why the watch has ended */
     private @Nullable RegistryException judge(WatchStream<Q> connection, Failure failure) throws InterruptedException {
-        boolean onward =
-                regionRoute.needsReroute() || (failure != credentialMissing && regionRoute.leadsOn(connection.node(), failure));
+        boolean onward = regionRoute.needsReroute()
+                || (failure != credentialMissing && regionRoute.leadsOn(connection.node(), failure));
         ErrorDetail detail = onward ? failure.detail() : regionRoute.explained(failure, failure.detail());
         context.ended(new CallReport(method.getBareMethodName(), connection.info(attempts), null, detail));
         RegistryException cause = new RegistryException(detail);
@@ -429,8 +429,8 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
     private void await(NodeRouter router, @Nullable NodeChannel only) throws InterruptedException {
         CountDownLatch woken = new CountDownLatch(1);
         PermitQueue permits = context.permits();
-        Waiter waiter =
-                permits.await(router, only, woken::countDown, () -> !router.isClosed(only) || regionRoute.needsReroute());
+        Waiter waiter = permits.await(
+                router, only, woken::countDown, () -> !router.isClosed(only) || regionRoute.needsReroute());
         if (waiter == null) {
             return;
         }
