@@ -5,12 +5,9 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.meshkit.client.DowngradeEvent;
 import io.meshkit.client.Negotiated;
 import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
-import io.omnirelay.transport.DowngradeHeader;
-import io.omnirelay.transport.NegotiatedTransport;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,11 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One attempt of a unary call at one node. It reports its outcome to the node's health and to its call. Thread-safe. */
 final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
-    private static final Metadata.Key<String> TRANSPORT =
-            Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> DOWNGRADE =
-            Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
-
     /** The call that makes the attempt. */
     interface Owner<R> {
         /** Called when the attempt has its route, and has to be sent or cancelled. */
@@ -44,7 +36,7 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
     private volatile @Nullable Route route;
     private volatile @Nullable ClientCall<?, R> call;
     private volatile boolean cancelled;
-    private volatile String encoding = NegotiatedTransport.Encoding.PROTOBUF.label();
+    private final TransportHeaders transport = new TransportHeaders();
     private @Nullable R response;
 
     CallAttempt(AttemptPermit permit, Owner<R> owner, long startNanos) {
@@ -65,7 +57,7 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
     @Nullable
     Negotiated negotiated() {
         Route chosen = route;
-        return chosen == null ? null : new Negotiated(chosen.kind(), encoding, chosen.downgrade());
+        return chosen == null ? null : transport.negotiated(chosen);
     }
 
     /** Finds the route. @return false if the attempt has to wait for it */
@@ -84,10 +76,7 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
 
     /** From here on the attempt may have been applied. */
     <Q> void send(Route chosen, MethodDescriptor<Q, R> method, Q request, Metadata headers, long withinNanos) {
-        DowngradeEvent downgrade = chosen.downgrade();
-        if (downgrade != null) {
-            headers.put(DOWNGRADE, downgrade.reason().label());
-        }
+        TransportHeaders.putDowngrade(chosen, headers);
         ClientCall<Q, R> made = chosen.channel()
                 .newCall(method, CallOptions.DEFAULT.withDeadlineAfter(withinNanos, TimeUnit.NANOSECONDS));
         made.start(this, headers);
@@ -144,10 +133,7 @@ final class CallAttempt<R> extends ClientCall.Listener<R> implements InFlight {
 
     @Override
     public void onHeaders(Metadata headers) {
-        String named = headers.get(TRANSPORT);
-        if (named != null) {
-            encoding = named.substring(named.indexOf(';') + 1);
-        }
+        transport.read(headers);
     }
 
     @Override

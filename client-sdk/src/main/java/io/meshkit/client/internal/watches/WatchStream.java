@@ -6,8 +6,6 @@ import io.grpc.ClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
-import io.meshkit.client.DowngradeEvent;
-import io.meshkit.client.Negotiated;
 import io.meshkit.client.ResponseInfo;
 import io.meshkit.client.internal.calls.AttemptPermit;
 import io.meshkit.client.internal.calls.Failures;
@@ -15,9 +13,8 @@ import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.InFlight;
 import io.meshkit.client.internal.calls.NodeChannel;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
+import io.meshkit.client.internal.calls.TransportHeaders;
 import io.meshkit.v1.WatchResponse;
-import io.omnirelay.transport.DowngradeHeader;
-import io.omnirelay.transport.NegotiatedTransport;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -33,11 +30,6 @@ import org.jspecify.annotations.Nullable;
  * window, then in the server, which holds a place and no messages.
  */
 final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResponse> implements InFlight {
-    private static final Metadata.Key<String> TRANSPORT =
-            Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
-    private static final Metadata.Key<String> DOWNGRADE =
-            Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
-
     /** What has arrived: a message, or the end. */
     record Arrival(
             @Nullable WatchResponse message, @Nullable Failure failure) {}
@@ -50,7 +42,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
     /** The rest of the batch that was taken last. Thread: the taker's. */
     private final Deque<WatchResponse> batch = new ArrayDeque<>();
 
-    private volatile String encoding = NegotiatedTransport.Encoding.PROTOBUF.label();
+    private final TransportHeaders transport = new TransportHeaders();
     private @Nullable Route route;
     private @Nullable ClientCall<Q, WatchResponse> call;
     private boolean cancelled;
@@ -73,10 +65,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
             return;
         }
         route = chosen;
-        DowngradeEvent downgrade = chosen.downgrade();
-        if (downgrade != null) {
-            headers.put(DOWNGRADE, downgrade.reason().label());
-        }
+        TransportHeaders.putDowngrade(chosen, headers);
         try {
             ClientCall<Q, WatchResponse> made = chosen.channel().newCall(method, CallOptions.DEFAULT);
             call = made;
@@ -169,7 +158,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
                 ? null
                 : new ResponseInfo(
                         permit.node().node(),
-                        new Negotiated(route.kind(), encoding, route.downgrade()),
+                        transport.negotiated(route),
                         attempts,
                         "",
                         Duration.ofNanos(System.nanoTime() - startNanos));
@@ -182,10 +171,7 @@ final class WatchStream<Q extends Message> extends ClientCall.Listener<WatchResp
 
     @Override
     public void onHeaders(Metadata headers) {
-        String named = headers.get(TRANSPORT);
-        if (named != null) {
-            encoding = named.substring(named.indexOf(';') + 1);
-        }
+        transport.read(headers);
     }
 
     @Override

@@ -1,0 +1,37 @@
+package io.meshkit.client.internal.calls;
+
+import io.grpc.Metadata;
+import io.meshkit.client.DowngradeEvent;
+import io.meshkit.client.Negotiated;
+import io.meshkit.client.internal.calls.NodeTransport.Route;
+import io.omnirelay.transport.DowngradeHeader;
+import io.omnirelay.transport.NegotiatedTransport;
+
+/** The headers in which one attempt, of a call or a watch, and its node tell each other how it travels. Thread-safe. */
+public final class TransportHeaders {
+    private static final Metadata.Key<String> TRANSPORT =
+            Metadata.Key.of(NegotiatedTransport.HEADER, Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> DOWNGRADE =
+            Metadata.Key.of(DowngradeHeader.NAME, Metadata.ASCII_STRING_MARSHALLER);
+
+    private volatile String encoding = NegotiatedTransport.Encoding.PROTOBUF.label();
+
+    /** Adds the reason to the request's headers if the route is not the preferred one. */
+    public static void putDowngrade(Route route, Metadata request) {
+        DowngradeEvent downgrade = route.downgrade();
+        if (downgrade != null) {
+            request.put(DOWNGRADE, downgrade.reason().label());
+        }
+    }
+
+    public void read(Metadata response) {
+        String named = response.get(TRANSPORT);
+        if (named != null) {
+            encoding = named.substring(named.indexOf(';') + 1);
+        }
+    }
+
+    public Negotiated negotiated(Route route) {
+        return new Negotiated(route.kind(), encoding, route.downgrade());
+    }
+}
