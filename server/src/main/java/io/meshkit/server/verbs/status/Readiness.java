@@ -43,16 +43,23 @@ public final class Readiness {
 
     /** @throws RegistryException NO_LEADER or NO_QUORUM unless the node {@linkplain #acceptsCalls accepts calls} */
     public void requireAccepting() {
-        if (!acceptsCalls()) {
-            throw RegistryException.of(
-                    draining || barrier.knowsLeader() ? ErrorCode.NO_QUORUM : ErrorCode.NO_LEADER,
-                    draining
-                            ? "this node is stopping"
-                            : barrier.knowsLeader()
-                                    ? "this node is starting, and has not caught up with the quorum yet"
-                                    : "no leader is known: this node has not reached one since it started",
-                    "use another node; a majority of the members must run and reach each other; see: omnirelay quorum status");
+        if (acceptsCalls()) {
+            return;
         }
+        if (draining) {
+            throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");
+        }
+        if (barrier.knowsLeader()) {
+            throw refusal(ErrorCode.NO_QUORUM, "this node is starting, and has not caught up with the quorum yet");
+        }
+        throw refusal(ErrorCode.NO_LEADER, "no leader is known: this node has not reached one since it started");
+    }
+
+    private static RegistryException refusal(ErrorCode code, String message) {
+        return RegistryException.of(
+                code,
+                message,
+                "use another node; a majority of the members must run and reach each other; see: omnirelay quorum status");
     }
 
     public boolean isReady() {
