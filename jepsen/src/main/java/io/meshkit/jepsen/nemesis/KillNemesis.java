@@ -23,17 +23,21 @@ record KillNemesis(boolean everyNode) implements Nemesis {
     @Override
     public Injection inject(Arena arena) throws IOException, InterruptedException {
         List<Node> victims = everyNode ? arena.cluster().nodes() : List.of(arena.victim());
+        return Evidence.injection(victims.stream().map(Node::id).collect(Collectors.joining(",")), kill(victims));
+    }
+
+    static Evidence.Healer kill(List<Node> victims) throws InterruptedException {
         List<Node> killed = new ArrayList<>();
         for (Node victim : victims) {
             if (victim.kill()) {
                 killed.add(victim);
             }
         }
-        return Evidence.injection(victims.stream().map(Node::id).collect(Collectors.joining(",")), () -> {
+        return () -> {
             for (Node victim : victims) {
                 victim.start();
             }
             return Evidence.of("ended by SIGKILL", killed.size());
-        });
+        };
     }
 }

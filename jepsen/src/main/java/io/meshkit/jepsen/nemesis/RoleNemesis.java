@@ -92,13 +92,7 @@ record RoleNemesis(Kind kind, boolean ofLeader) implements Nemesis {
 
     private Evidence.Healer begin(Arena arena, Node victim) throws IOException, InterruptedException {
         return switch (kind) {
-            case KILL -> {
-                boolean killed = victim.kill();
-                yield () -> {
-                    victim.start();
-                    return Evidence.of("ended by SIGKILL", killed ? 1 : 0);
-                };
-            }
+            case KILL -> KillNemesis.kill(List.of(victim));
             case STOP, RESTART -> {
                 victim.beginStop();
                 yield () -> {
