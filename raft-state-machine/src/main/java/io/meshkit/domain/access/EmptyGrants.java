@@ -2,7 +2,7 @@ package io.meshkit.domain.access;
 
 import static io.meshkit.domain.records.ClusterKind.CLUSTER;
 
-import io.meshkit.api.Likeness;
+import io.meshkit.api.NameSuggester;
 import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Errors;
@@ -45,7 +45,7 @@ final class EmptyGrants {
         }
         for (String cluster : binding.getClustersList()) {
             if (!CLUSTER.exists(context.view(), CLUSTER.ref(cluster))) {
-                String meant = Likeness.closest(cluster, clusters(context.view()))
+                String meant = NameSuggester.closest(cluster, clusters(context.view()))
                         .map(alike -> "did you mean " + alike + "? Else create")
                         .orElse("create");
                 return Errors.missingReference(

@@ -2,7 +2,7 @@ package io.meshkit.server.verbs;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.api.Likeness;
+import io.meshkit.api.NameSuggester;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.access.VerbRule;
@@ -49,7 +49,7 @@ public final class AccessVerbs {
                 .orElseThrow(() -> invalid(
                         "verb",
                         "no verb of that name",
-                        Likeness.closest(
+                        NameSuggester.closest(
                                         request.getVerb(),
                                         Contract.verbs().stream()
                                                 .map(Verb::name)

@@ -2,7 +2,7 @@ package io.meshkit.server.verbs;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.api.Likeness;
+import io.meshkit.api.NameSuggester;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.domain.kernel.RecordKind;
@@ -91,7 +91,7 @@ final class GrantVerbs {
                 throw invalid(
                         field,
                         "no verb is called " + shown,
-                        Likeness.closest(verb, VERBS.keySet())
+                        NameSuggester.closest(verb, VERBS.keySet())
                                 .map(alike -> "did you mean " + alike + "?")
                                 .orElse("a verb as in the contract, for example CordonPeer"));
             }

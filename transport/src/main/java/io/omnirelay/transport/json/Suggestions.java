@@ -1,6 +1,6 @@
 package io.omnirelay.transport.json;
 
-import io.meshkit.api.Likeness;
+import io.meshkit.api.NameSuggester;
 import java.util.Collection;
 import java.util.Optional;
 
@@ -21,8 +21,8 @@ public final class Suggestions {
                 : "Known: " + String.join(", ", candidates.stream().sorted().toList());
     }
 
-    /** As {@link Likeness#closest}. */
+    /** As {@link NameSuggester#closest}. */
     public static Optional<String> closest(String wrong, Collection<String> candidates) {
-        return Likeness.closest(wrong, candidates);
+        return NameSuggester.closest(wrong, candidates);
     }
 }
