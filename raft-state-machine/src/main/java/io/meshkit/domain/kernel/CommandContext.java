@@ -14,10 +14,8 @@ import io.meshkit.v1.QuorumKeyRow;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RecordMeta;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.SortedSet;
-import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -35,24 +33,15 @@ public final class CommandContext {
     private final DomainLimits limits;
     private final DocumentRules rules;
     private final Caller caller;
-    private final Authority authority;
-    private final Policies policies;
+    private final CommandChecks checks;
     private final MutationOptions options;
     private long nextRevision;
     private final long term;
-    private final List<EncodedChange> changes = new ArrayList<>();
-    private long changedBytes;
-    private final TreeSet<byte[]> changedKeys = new TreeSet<>(Arrays::compareUnsigned);
+    private final StagedChanges staged;
     private final List<DeniedAttempt> denials = new ArrayList<>();
-    /** Ids of the policies that apply to the staged changes. */
-    private final TreeSet<String> askedBy = new TreeSet<>();
-
     private final Supplier<Mutation> mutation;
     private final Message command;
-    private Message operation;
-    private boolean asRegistry;
     private boolean isEvent;
-    private @Nullable ErrorDetail forbidden;
 
     CommandContext(
             StoreView view,
@@ -72,11 +61,10 @@ public final class CommandContext {
         this.limits = limits;
         this.rules = rules;
         this.caller = caller;
-        this.authority = authority;
-        this.policies = policies;
+        this.checks = new CommandChecks(operation, authority, policies, this.counters, region);
+        this.staged = new StagedChanges(overlay, this.counters);
         this.command = operation;
         this.mutation = mutation;
-        this.operation = operation;
         this.options = options;
         this.nextRevision = counters.revision + 1;
         this.term = term;
@@ -110,30 +98,12 @@ public final class CommandContext {
     }
 
     /**
-     * Begins an operation on one record and checks whether the caller may use it there at all. The changes are checked
-     * when they are staged ({@link #forbidden}).
-     *
-     * @param record null if no record has that name
-     */
-    <T extends Message> @Nullable ErrorDetail begin(Message begun, RecordRef<T> ref, @Nullable T record) {
-        operation = begun;
-        return refusal(ref, record);
-    }
-
-    /** Begins an operation that creates a record, which is checked when it is staged. */
-    @Nullable
-    ErrorDetail begin(Message begun) {
-        operation = begun;
-        return authority.refusal(begun, counters.timeMs);
-    }
-
-    /**
      * Why the caller may not change the record to the candidate, or null. A rule must call this before it looks up
      * other records that the candidate refers to: otherwise its error could reveal records that the caller may not
      * see.
      */
     public <T extends Message> @Nullable ErrorDetail refusalToPut(RecordRef<T> ref, T candidate) {
-        return counters.featureLevel < FeatureLevel.STRICT_ACCESS ? null : refusal(ref, candidate);
+        return counters.featureLevel < FeatureLevel.STRICT_ACCESS ? null : checks.refusal(ref, candidate);
     }
 
     /**
@@ -142,20 +112,12 @@ public final class CommandContext {
      * @param record null if it does not exist
      */
     public <T extends Message> boolean sees(RecordRef<T> ref, @Nullable T record) {
-        return counters.featureLevel < FeatureLevel.STRICT_ACCESS || authority.sees(ref, record, counters.timeMs);
-    }
-
-    private <T extends Message> @Nullable ErrorDetail refusal(RecordRef<T> ref, @Nullable T record) {
-        region.touch(ref);
-        ErrorDetail refused = authority.refusal(operation, ref, record, counters.timeMs);
-        return refused == null && ref.kind().isObeyed(ref.name()) && counters.featureLevel >= FeatureLevel.STRICT_ACCESS
-                ? authority.refusalToGovern(operation, ref, record, counters.timeMs)
-                : refused;
+        return counters.featureLevel < FeatureLevel.STRICT_ACCESS || authority().sees(ref, record, counters.timeMs);
     }
 
     /** Why the caller may not make one of the staged changes, or null. */
     public @Nullable ErrorDetail forbidden() {
-        return forbidden;
+        return checks.forbidden();
     }
 
     /** A context in which the same caller tries another command on top of the staged changes, without effect. */
@@ -166,7 +128,7 @@ public final class CommandContext {
                 limits,
                 rules,
                 caller,
-                authority,
+                authority(),
                 Policies.NONE,
                 other,
                 this::mutation,
@@ -179,9 +141,7 @@ public final class CommandContext {
      * checked the mutation that is to be approved.
      */
     public void asRegistry(Runnable changes) {
-        asRegistry = true;
-        changes.run();
-        asRegistry = false;
+        checks.skip(changes);
     }
 
     /** The command without the parts that differ between two attempts. */
@@ -194,18 +154,14 @@ public final class CommandContext {
         return command;
     }
 
-    /** The policies that determine the {@link #requirements}. */
-    Policies policies() {
-        return policies;
-    }
-
-    SortedSet<String> askedBy() {
-        return askedBy;
+    CommandChecks checks() {
+        return checks;
     }
 
     /** What policies require for the changes so far, sorted by policy. */
     List<PolicyRequirement> requirements() {
-        return askedBy.isEmpty() ? List.of() : policies.requirements(askedBy, this);
+        SortedSet<String> askedBy = checks.askedBy();
+        return askedBy.isEmpty() ? List.of() : checks.policies().requirements(askedBy, this);
     }
 
     /** The revision of the last change that governs access, including this command's changes; 0 if there was none. */
@@ -260,9 +216,7 @@ public final class CommandContext {
 
     /** Has the policies of a verb hold for this command, which has that verb's effect on the cluster. */
     public void askAs(String verb, String cluster) {
-        if (policies != Policies.NONE) {
-            policies.find(verb, Requests.verb(command), "", cluster, askedBy);
-        }
+        checks.findPolicies(verb, "", cluster);
     }
 
     /** Records in the audit history that the command has changed the state as a whole. */
@@ -281,7 +235,7 @@ public final class CommandContext {
     }
 
     public Authority authority() {
-        return authority;
+        return checks.authority();
     }
 
     List<DeniedAttempt> denials() {
@@ -391,21 +345,21 @@ public final class CommandContext {
 
     /** Whether this command has changed the record already. */
     public boolean hasChanged(RecordRef<?> ref) {
-        return changedKeys.contains(ref.key());
+        return staged.contains(ref);
     }
 
     /** What this command has changed so far, in order. */
     public List<RecordChange> changes() {
-        return EncodedChange.messages(changes);
+        return EncodedChange.messages(staged.all());
     }
 
     /** The journal size of the changes so far. */
     public long changedBytes() {
-        return changedBytes;
+        return staged.bytes();
     }
 
     boolean hasChanges() {
-        return !changes.isEmpty();
+        return !staged.all().isEmpty();
     }
 
     /** Whether the command creates a revision. */
@@ -414,7 +368,7 @@ public final class CommandContext {
     }
 
     List<EncodedChange> encodedChanges() {
-        return changes;
+        return staged.all();
     }
 
     /** Stages an additional row of the record's kind. */
@@ -485,58 +439,18 @@ public final class CommandContext {
             @Nullable T after,
             byte @Nullable [] afterRow) {
         RecordKind<T> kind = ref.kind();
-        if (!changedKeys.add(ref.key())) {
-            throw new IllegalStateException(kind.name() + " " + ref.name() + " changes twice in one command");
-        }
+        staged.claim(ref);
         region.changed(ref);
-        authorize(ref, before);
-        authorize(ref, after);
-        ask(ref, before);
-        ask(ref, after);
+        checks.change(ref, before, after);
         if (kind.governsAccess()) {
             counters.accessRevision = nextRevision;
         }
         if (kind.governsActions()) {
             counters.policyRevision = nextRevision;
         }
-        TreeSet<byte[]> stale = new TreeSet<>(Arrays::compareUnsigned);
-        if (before != null) {
-            stale.addAll(kind.indexKeys(before));
-        }
-        if (after != null) {
-            for (byte[] key : kind.indexKeys(after)) {
-                if (!stale.remove(key)) {
-                    overlay.put(Tables.INDEX, key, Bytes.NONE);
-                }
-            }
-        }
-        stale.forEach(key -> overlay.delete(Tables.INDEX, key));
-        if ((before == null) != (after == null)) {
-            counters.add(kind.name(), before == null ? 1 : -1);
-        }
+        staged.updateIndexesAndCount(kind, before, after);
         kind.onChange(this, ref, before, after);
-        EncodedChange change = EncodedChange.of(ref, before, beforeRow, after, afterRow);
-        changes.add(change);
-        changedBytes += change.size();
-    }
-
-    private <T extends Message> void authorize(RecordRef<T> ref, @Nullable T record) {
-        if (record != null && forbidden == null && !asRegistry) {
-            forbidden = refusal(ref, record);
-        }
-    }
-
-    /** Checks every change, whatever verb, transaction or batch it belongs to. */
-    private <T extends Message> void ask(RecordRef<T> ref, @Nullable T record) {
-        if (record != null && policies != Policies.NONE && !asRegistry) {
-            RecordKind<T> kind = ref.kind();
-            policies.find(
-                    Requests.verb(operation),
-                    Requests.verb(command),
-                    kind.namespace(ref.name()),
-                    kind.cluster(record),
-                    askedBy);
-        }
+        staged.add(EncodedChange.of(ref, before, beforeRow, after, afterRow));
     }
 
     Overlay overlay() {

@@ -336,7 +336,7 @@ public final class EntryApplier {
         if (unmet != null) {
             return new Reply.Rejected(unmet);
         }
-        context.policies().use(context.askedBy(), context);
+        context.checks().policies().use(context.checks().askedBy(), context);
         return reply;
     }
 
@@ -348,7 +348,7 @@ public final class EntryApplier {
         }
         MutationOptions options = decided.options();
         CommandContext context = work(request, options);
-        refused = decided.policies().ask(decided.askedBy(), context);
+        refused = decided.checks().policies().ask(decided.checks().askedBy(), context);
         if (refused != null) {
             return Decided.keptWhole(rejected(refused));
         }

@@ -168,13 +168,13 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
     @SuppressWarnings("unchecked") // The field named after the kind holds its record.
     private @Nullable ErrorDetail begin(CommandContext context, Q request, RecordRef<T> ref, @Nullable T current) {
         if (current == null && creates && context.featureLevel() < FeatureLevel.STRICT_ACCESS) {
-            return context.begin(request);
+            return context.checks().begin(request);
         }
         T asked = (T) (askedField == null ? response.getField(recordField) : request.getField(askedField));
         if (current == null && creates && !Etags.demandsRecord(Requests.options(request))) {
-            return context.begin(request, ref, asked);
+            return context.checks().begin(request, ref, asked);
         }
-        ErrorDetail forbidden = context.begin(request, ref, current);
+        ErrorDetail forbidden = context.checks().begin(request, ref, current);
         return forbidden != null || current == null || askedField == null
                 ? forbidden
                 : context.refusalToPut(ref, asked);

@@ -1,0 +1,116 @@
+package io.meshkit.domain.kernel;
+
+import com.google.protobuf.Message;
+import io.meshkit.v1.ErrorDetail;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Checks the changes of one command against the caller's bindings, and finds the policies that apply. Thread: one. */
+final class CommandChecks {
+    private final Message command;
+    private final Authority authority;
+    private final Policies policies;
+    private final StateCounters counters;
+    private final RegionContext region;
+    private final TreeSet<String> askedBy = new TreeSet<>();
+
+    /** The command, or the current operation of a transaction or batch. */
+    private Message operation;
+
+    private boolean skipping;
+    private @Nullable ErrorDetail forbidden;
+
+    CommandChecks(
+            Message command, Authority authority, Policies policies, StateCounters counters, RegionContext region) {
+        this.command = command;
+        this.operation = command;
+        this.authority = authority;
+        this.policies = policies;
+        this.counters = counters;
+        this.region = region;
+    }
+
+    /**
+     * Begins an operation on one record and checks whether the caller may use it there at all. The changes are checked
+     * when they are staged ({@link #forbidden}).
+     *
+     * @param record null if no record has that name
+     */
+    <T extends Message> @Nullable ErrorDetail begin(Message begun, RecordRef<T> ref, @Nullable T record) {
+        operation = begun;
+        return refusal(ref, record);
+    }
+
+    /** Begins an operation that creates a record, which is checked when it is staged. */
+    @Nullable
+    ErrorDetail begin(Message begun) {
+        operation = begun;
+        return authority.refusal(begun, counters.timeMs);
+    }
+
+    /** Why the caller may not use the current operation on the record, or null. */
+    <T extends Message> @Nullable ErrorDetail refusal(RecordRef<T> ref, @Nullable T record) {
+        region.touch(ref);
+        ErrorDetail refused = authority.refusal(operation, ref, record, counters.timeMs);
+        return refused == null && ref.kind().isObeyed(ref.name()) && counters.featureLevel >= FeatureLevel.STRICT_ACCESS
+                ? authority.refusalToGovern(operation, ref, record, counters.timeMs)
+                : refused;
+    }
+
+    /** Checks a change, whichever RPC, transaction or batch it belongs to. */
+    <T extends Message> void change(RecordRef<T> ref, @Nullable T before, @Nullable T after) {
+        if (!skipping) {
+            authorize(ref, before);
+            authorize(ref, after);
+            findPolicies(ref, before);
+            findPolicies(ref, after);
+        }
+    }
+
+    /** Runs code whose changes are not checked. */
+    void skip(Runnable changes) {
+        skipping = true;
+        changes.run();
+        skipping = false;
+    }
+
+    /** Adds the policies that apply to this RPC in the namespace and cluster. */
+    void findPolicies(String verb, String namespace, String cluster) {
+        if (policies != Policies.NONE) {
+            policies.find(verb, Requests.verb(command), namespace, cluster, askedBy);
+        }
+    }
+
+    /** Why the caller may not make one of the changes so far, or null. */
+    @Nullable
+    ErrorDetail forbidden() {
+        return forbidden;
+    }
+
+    /** The ids of the policies that apply to the changes so far. */
+    SortedSet<String> askedBy() {
+        return askedBy;
+    }
+
+    Authority authority() {
+        return authority;
+    }
+
+    Policies policies() {
+        return policies;
+    }
+
+    private <T extends Message> void authorize(RecordRef<T> ref, @Nullable T record) {
+        if (record != null && forbidden == null) {
+            forbidden = refusal(ref, record);
+        }
+    }
+
+    private <T extends Message> void findPolicies(RecordRef<T> ref, @Nullable T record) {
+        if (record != null && policies != Policies.NONE) {
+            RecordKind<T> kind = ref.kind();
+            findPolicies(Requests.verb(operation), kind.namespace(ref.name()), kind.cluster(record));
+        }
+    }
+}
