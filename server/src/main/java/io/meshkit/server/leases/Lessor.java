@@ -13,20 +13,16 @@ import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.LeaseRow;
-import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.LeaseStatus;
-import io.meshkit.v1.LeaseStep;
 import io.meshkit.v1.RegionRow;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,18 +44,16 @@ public final class Lessor implements ApplyListener {
 
     private static final Logger LOG = LoggerFactory.getLogger(Lessor.class);
     private static final long CONFIRM_MS = 2_000;
-    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
     private static final long NONE = -1;
 
-    private final Supplier<LeaseSettings> settings;
     private final LeaseClock clock;
-    private final LeaseTable table = new LeaseTable();
-    private final ExpiryGuard guard;
     private final LeaseMetrics metrics;
     private final Object ticking = new Object();
     private final Settlements own;
 
     // Guarded by this.
+    private final HeldLeases held;
+
     /** The term whose leases are in the table, or NONE. */
     private long heldTerm = NONE;
 
@@ -81,10 +75,9 @@ public final class Lessor implements ApplyListener {
             NodeClock nodeClock,
             LongSupplier processNanos,
             LeaseMetrics metrics) {
-        this.settings = settings;
         this.own = new Settlements(log);
         this.clock = new LeaseClock(nodeClock::nanos, processNanos, TimeUnit.MILLISECONDS.toNanos(TICK_MS));
-        this.guard = new ExpiryGuard(settings, metrics, nodeClock);
+        this.held = new HeldLeases(settings, clock, new ExpiryGuard(settings, metrics, nodeClock), metrics);
         this.metrics = metrics;
     }
 
@@ -102,9 +95,7 @@ public final class Lessor implements ApplyListener {
     }
 
     private synchronized List<CompletableFuture<Boolean>> settling() {
-        return table.all().stream()
-                .flatMap(lease -> Stream.ofNullable(lease.settling))
-                .toList();
+        return held.settling();
     }
 
     private void look() {
@@ -120,9 +111,8 @@ public final class Lessor implements ApplyListener {
         clock.beat();
         List<HeldLease> awake;
         synchronized (this) {
-            awake = table.awake(clock.now());
-            awake.forEach(this::examine);
-            if (awake.stream().noneMatch(lease -> lease.needsStep(clock.now(), checkpointNanos())) && !mayExpire()) {
+            awake = held.examineAwake();
+            if (!held.needsDecision(awake)) {
                 return;
             }
         }
@@ -131,7 +121,7 @@ public final class Lessor implements ApplyListener {
         }
         synchronized (this) {
             if (heldTerm == term && own.log().term() == term) {
-                decide(term, awake);
+                propose(term, held.decide(awake));
             }
         }
     }
@@ -147,15 +137,10 @@ public final class Lessor implements ApplyListener {
     public List<LeaseStatus> keepAlive(List<Long> ids, Deadline deadline) {
         long term = requireHeld();
         long arrived = clock.now();
-        List<HeldLease> renewing = new ArrayList<>();
+        List<HeldLease> renewing;
         synchronized (this) {
-            for (long id : new TreeSet<>(ids)) {
-                HeldLease lease = table.get(id);
-                if (lease != null) {
-                    lease.renewing++;
-                    renewing.add(lease);
-                }
-            }
+            renewing = held.find(ids);
+            renewing.forEach(lease -> lease.renewing++);
         }
         try {
             await(own.log(), deadline);
@@ -183,34 +168,17 @@ public final class Lessor implements ApplyListener {
 
     private List<LeaseStatus> extend(List<Long> ids, long term, long arrived, Deadline deadline) {
         while (true) {
-            List<CompletableFuture<Boolean>> others = new ArrayList<>();
-            List<CompletableFuture<Boolean>> renewed = List.of();
+            List<CompletableFuture<Boolean>> others;
+            List<CompletableFuture<Boolean>> renewed;
             synchronized (this) {
                 if (heldTerm != term || own.log().term() != term) {
                     throw noLeader();
                 }
-                List<LeaseStep> renewals = new ArrayList<>();
-                List<HeldLease> marked = new ArrayList<>();
-                for (long id : new TreeSet<>(ids)) {
-                    HeldLease lease = table.get(id);
-                    if (lease == null) {
-                        continue;
-                    }
-                    if (lease.settling != null) {
-                        others.add(lease.settling);
-                    } else if (lease.isMarked()) {
-                        marked.add(lease);
-                        renewals.add(step(lease, LeaseStep.Kind.RENEW).build());
-                    } else {
-                        lease.extend(arrived);
-                        undue(lease);
-                    }
-                }
-                if (!renewals.isEmpty()) {
-                    renewed = own.settle(term, "kept alive", marked, renewals, this::settled);
-                }
+                List<HeldLease> leases = held.find(ids);
+                others = HeldLeases.settling(leases);
+                renewed = propose(term, held.extend(leases, arrived));
                 if (others.isEmpty() && renewed.isEmpty()) {
-                    return ids.stream().map(this::status).toList();
+                    return ids.stream().map(held::status).toList();
                 }
             }
             for (CompletableFuture<Boolean> renewal : renewed) {
@@ -230,32 +198,13 @@ public final class Lessor implements ApplyListener {
         await(own.log(), deadline);
         synchronized (this) {
             requireHeld();
-            return ids.stream().map(this::status).toList();
+            return ids.stream().map(held::status).toList();
         }
-    }
-
-    private LeaseStatus status(long id) {
-        HeldLease lease = table.get(id);
-        if (lease == null) {
-            return LeaseStatus.newBuilder()
-                    .setId(id)
-                    .setState(LeaseState.LEASE_STATE_ENDED)
-                    .build();
-        }
-        return lease.status(clock.now());
     }
 
     /** Counts of the leases that this leader holds. */
     public synchronized LeaseCounts counts() {
-        long suspect =
-                table.all().stream().filter(lease -> lease.row.getSuspect()).count();
-        return new LeaseCounts(
-                heldTerm,
-                table.size() - suspect,
-                suspect,
-                guard.engagedAtMs() > 0 ? table.due().size() : 0,
-                guard.engagedAtMs(),
-                guard.expiriesMax(table.peers()));
+        return held.counts(heldTerm);
     }
 
     /**
@@ -266,100 +215,18 @@ public final class Lessor implements ApplyListener {
      */
     public synchronized int releaseGuard(String reason) {
         requireHeld();
-        return guard.release(table.due().keySet(), reason);
+        return held.releaseGuard(reason);
     }
 
-    // ---- decisions; everything below is called with the lock held, unless it says otherwise ------------------
-
-    /** Puts a lease that needs a check where it belongs: among the due ones, or back into the order. */
-    private void examine(HeldLease lease) {
-        long now = clock.now();
-        if (lease.isPeer() && lease.isDue(now)) {
-            table.due().put(lease.id(), lease);
-        } else if (!lease.needsStep(clock.now(), checkpointNanos())) {
-            table.wake(lease, lease.nextLook(checkpointNanos()));
-        }
+    /** Proposes the steps. Called with the lock held. */
+    private List<CompletableFuture<Boolean>> propose(long term, HeldLeases.Steps steps) {
+        return steps.steps().isEmpty()
+                ? List.of()
+                : own.settle(term, steps.reason(), steps.leases(), steps.steps(), this::settled);
     }
 
-    private long checkpointNanos() {
-        return TimeUnit.MILLISECONDS.toNanos(settings.get().checkpointIntervalMs());
-    }
-
-    private boolean mayExpire() {
-        boolean hold = guard.holds(table.due().keySet(), table.peers(), clock.now());
-        return table.due().values().stream().anyMatch(lease -> !hold || guard.isReleased(lease.id()));
-    }
-
-    private void decide(long term, List<HeldLease> awake) {
-        long now = clock.now();
-        List<HeldLease> leases = new ArrayList<>();
-        List<LeaseStep> steps = new ArrayList<>();
-        for (HeldLease lease : awake) {
-            if (table.get(lease.id()) != lease || table.due().containsKey(lease.id())) {
-                continue;
-            }
-            if (!lease.isIdle()) {
-                table.wake(lease, now + RETRY_NANOS);
-            } else if (!lease.needsStep(clock.now(), checkpointNanos())) {
-                table.wake(lease, lease.nextLook(checkpointNanos()));
-            } else if (lease.isDue(now)) {
-                leases.add(lease);
-                steps.add(step(lease, LeaseStep.Kind.EXPIRE).build());
-            } else {
-                leases.add(lease);
-                steps.add(checkpoint(lease, now));
-            }
-        }
-        boolean released = false;
-        if (mayExpire()) {
-            boolean held = guard.engagedAtMs() > 0;
-            for (HeldLease lease : List.copyOf(table.due().values())) {
-                boolean letGo = guard.isReleased(lease.id());
-                if (lease.isIdle() && lease.isDue(now) && (!held || letGo)) {
-                    released |= letGo;
-                    guard.expired(lease.id(), now);
-                    leases.add(lease);
-                    steps.add(step(lease, LeaseStep.Kind.EXPIRE).build());
-                }
-            }
-        }
-        if (!steps.isEmpty()) {
-            String reason = released ? guard.releaseReason() : "not kept alive in time";
-            own.settle(term, reason, leases, steps, this::settled);
-        }
-    }
-
-    private static LeaseStep checkpoint(HeldLease lease, long now) {
-        lease.markedNanos = now;
-        long remainingMs = TimeUnit.NANOSECONDS.toMillis(lease.deadlineNanos - now);
-        return step(lease, LeaseStep.Kind.CHECKPOINT)
-                .setRemainingMs(Math.max(1, remainingMs + 1))
-                .build();
-    }
-
-    private static LeaseStep.Builder step(HeldLease lease, LeaseStep.Kind kind) {
-        return LeaseStep.newBuilder()
-                .setLeaseId(lease.id())
-                .setGeneration(lease.row.getGeneration())
-                .setKind(kind);
-    }
-
-    /** Called when decisions about the leases are in the state, or their outcome is unknown. Takes the lock itself. */
     private synchronized void settled(List<HeldLease> leases, boolean known) {
-        for (HeldLease lease : leases) {
-            lease.settling = null;
-            lease.doubtful = !known;
-            if (table.get(lease.id()) == lease && !table.due().containsKey(lease.id())) {
-                table.wake(lease, known ? lease.nextLook(checkpointNanos()) : clock.now() + RETRY_NANOS);
-            }
-        }
-    }
-
-    private void undue(HeldLease lease) {
-        if (table.due().remove(lease.id()) != null) {
-            guard.settled(lease.id());
-            table.wake(lease, lease.nextLook(checkpointNanos()));
-        }
+        held.settled(leases, known);
     }
 
     // ---- following the state ------------------------------------------------------------------------------
@@ -408,50 +275,14 @@ public final class Lessor implements ApplyListener {
         if (RegionStates.isForeign(region, row)) {
             return;
         }
-        HeldLease lease = table.get(row.getId());
-        long now = clock.now();
-        if (lease == null) {
-            HeldLease added = table.add(row, now, remainingNanos(row));
-            added.markedNanos = now;
-            return;
-        }
-        if (row.getGeneration() <= lease.row.getGeneration()) {
-            return;
-        }
-        boolean becameSuspect = row.getSuspect() && !lease.row.getSuspect();
-        lease.row = row;
-        if (becameSuspect) {
-            metrics.suspected();
-            lease.deadlineNanos = now + remainingNanos(row);
-            lease.markedNanos = now;
-            table.due().remove(row.getId());
-        } else if (!row.getSuspect() && row.getRemainingMs() == 0) {
-            lease.extend(now);
-            undue(lease);
-        }
-        if (!table.due().containsKey(row.getId())) {
-            table.wake(lease, lease.nextLook(checkpointNanos()));
-        }
+        held.changed(row);
     }
 
     private void ended(long id) {
         if (loadingTerm != NONE) {
             endedWhileLoading.add(id);
         }
-        HeldLease lease = table.get(id);
-        if (lease != null && lease.settling != null) {
-            metrics.ended();
-        }
-        guard.settled(id);
-        table.remove(id);
-    }
-
-    /** The time that a new leader gives a lease: never less than the previous leader promised. */
-    private long remainingNanos(LeaseRow row) {
-        long ms = row.getRemainingMs() > 0
-                ? row.getRemainingMs()
-                : row.getSuspect() ? settings.get().suspectGraceMs() : row.getTtlMs();
-        return TimeUnit.MILLISECONDS.toNanos(ms);
+        held.ended(id);
     }
 
     // ---- taking and losing the lead -------------------------------------------------------------------------
@@ -479,7 +310,7 @@ public final class Lessor implements ApplyListener {
                             .filter(row -> !endedWhileLoading.contains(row.getId()))
                             .forEach(this::changed);
                     heldTerm = term;
-                    LOG.info("holds {} leases in term {}", table.size(), term);
+                    LOG.info("holds {} leases in term {}", held.size(), term);
                 }
             }
         }
@@ -487,7 +318,7 @@ public final class Lessor implements ApplyListener {
             loadingTerm = NONE;
             endedWhileLoading.clear();
             if (heldTerm == NONE) {
-                table.clear();
+                held.clear();
             }
         }
         clock.rest();
@@ -497,8 +328,7 @@ public final class Lessor implements ApplyListener {
         if (heldTerm != NONE || loadingTerm != NONE) {
             heldTerm = NONE;
             loadingTerm = NONE;
-            table.clear();
-            guard.clear();
+            held.clear();
             endedWhileLoading.clear();
         }
         clock.rest();
@@ -514,11 +344,7 @@ public final class Lessor implements ApplyListener {
         } catch (RegistryException e) {
             synchronized (this) {
                 // No lease has expired until a majority confirms this leader, so check them all again.
-                table.all().forEach(lease -> {
-                    if (!table.due().containsKey(lease.id())) {
-                        table.wake(lease, clock.now());
-                    }
-                });
+                held.wakeAll();
             }
             LOG.debug("leadership is not confirmed: {}", e.getMessage());
             return false;

@@ -1,0 +1,275 @@
+package io.meshkit.server.leases;
+
+import io.meshkit.v1.LeaseRow;
+import io.meshkit.v1.LeaseState;
+import io.meshkit.v1.LeaseStatus;
+import io.meshkit.v1.LeaseStep;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * The leases that a leader holds in memory, and the rules that decide when each one is extended, checkpointed or expired.
+ *
+ * <p>It neither waits nor writes to the log. Thread: called under the lock of the {@code Lessor}.
+ */
+final class HeldLeases {
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    /**
+     * Steps to propose, one for each of the leases.
+     *
+     * @param reason for the audit history
+     */
+    record Steps(String reason, List<HeldLease> leases, List<LeaseStep> steps) {}
+
+    private final Supplier<LeaseSettings> settings;
+    private final LeaseClock clock;
+    private final LeaseTable table = new LeaseTable();
+    private final ExpiryGuard guard;
+    private final LeaseMetrics metrics;
+
+    HeldLeases(Supplier<LeaseSettings> settings, LeaseClock clock, ExpiryGuard guard, LeaseMetrics metrics) {
+        this.settings = settings;
+        this.clock = clock;
+        this.guard = guard;
+        this.metrics = metrics;
+    }
+
+    int size() {
+        return table.size();
+    }
+
+    /** The held leases among the ids, each once, in the order of their ids. */
+    List<HeldLease> find(List<Long> ids) {
+        return new TreeSet<>(ids)
+                .stream().map(table::get).filter(Objects::nonNull).toList();
+    }
+
+    /** The proposals in flight. */
+    List<CompletableFuture<Boolean>> settling() {
+        return settling(table.all());
+    }
+
+    static List<CompletableFuture<Boolean>> settling(Collection<HeldLease> leases) {
+        return leases.stream()
+                .flatMap(lease -> Stream.ofNullable(lease.settling))
+                .toList();
+    }
+
+    LeaseStatus status(long id) {
+        HeldLease lease = table.get(id);
+        if (lease == null) {
+            return LeaseStatus.newBuilder()
+                    .setId(id)
+                    .setState(LeaseState.LEASE_STATE_ENDED)
+                    .build();
+        }
+        return lease.status(clock.now());
+    }
+
+    LeaseCounts counts(long term) {
+        long suspect =
+                table.all().stream().filter(lease -> lease.row.getSuspect()).count();
+        return new LeaseCounts(
+                term,
+                table.size() - suspect,
+                suspect,
+                guard.engagedAtMs() > 0 ? table.due().size() : 0,
+                guard.engagedAtMs(),
+                guard.expiriesMax(table.peers()));
+    }
+
+    int releaseGuard(String reason) {
+        return guard.release(table.due().keySet(), reason);
+    }
+
+    /**
+     * Extends the leases that have no proposal in flight.
+     *
+     * @return the renewals of those that must be extended through the log
+     */
+    Steps extend(List<HeldLease> leases, long arrived) {
+        List<HeldLease> marked = new ArrayList<>();
+        List<LeaseStep> renewals = new ArrayList<>();
+        for (HeldLease lease : leases) {
+            if (lease.settling != null) {
+                continue;
+            }
+            if (lease.isMarked()) {
+                marked.add(lease);
+                renewals.add(step(lease, LeaseStep.Kind.RENEW).build());
+            } else {
+                lease.extend(arrived);
+                undue(lease);
+            }
+        }
+        return new Steps("kept alive", marked, renewals);
+    }
+
+    /** Examines and returns the leases whose next check is due. */
+    List<HeldLease> examineAwake() {
+        List<HeldLease> awake = table.awake(clock.now());
+        awake.forEach(this::examine);
+        return awake;
+    }
+
+    boolean needsDecision(List<HeldLease> awake) {
+        return awake.stream().anyMatch(lease -> lease.needsStep(clock.now(), checkpointNanos())) || mayExpire();
+    }
+
+    /** Has every lease checked again at the next tick. */
+    void wakeAll() {
+        for (HeldLease lease : table.all()) {
+            if (!table.due().containsKey(lease.id())) {
+                table.wake(lease, clock.now());
+            }
+        }
+    }
+
+    void clear() {
+        table.clear();
+        guard.clear();
+    }
+
+    /** Puts a lease that needs a check where it belongs: among the due ones, or back into the order. */
+    private void examine(HeldLease lease) {
+        long now = clock.now();
+        if (lease.isPeer() && lease.isDue(now)) {
+            table.due().put(lease.id(), lease);
+        } else if (!lease.needsStep(clock.now(), checkpointNanos())) {
+            table.wake(lease, lease.nextLook(checkpointNanos()));
+        }
+    }
+
+    private long checkpointNanos() {
+        return TimeUnit.MILLISECONDS.toNanos(settings.get().checkpointIntervalMs());
+    }
+
+    private boolean mayExpire() {
+        boolean hold = guard.holds(table.due().keySet(), table.peers(), clock.now());
+        return table.due().values().stream().anyMatch(lease -> !hold || guard.isReleased(lease.id()));
+    }
+
+    /** Decides which leases expire, and whose remaining time is written to the log. */
+    Steps decide(List<HeldLease> awake) {
+        long now = clock.now();
+        List<HeldLease> leases = new ArrayList<>();
+        List<LeaseStep> steps = new ArrayList<>();
+        for (HeldLease lease : awake) {
+            if (table.get(lease.id()) != lease || table.due().containsKey(lease.id())) {
+                continue;
+            }
+            if (!lease.isIdle()) {
+                table.wake(lease, now + RETRY_NANOS);
+            } else if (!lease.needsStep(clock.now(), checkpointNanos())) {
+                table.wake(lease, lease.nextLook(checkpointNanos()));
+            } else if (lease.isDue(now)) {
+                leases.add(lease);
+                steps.add(step(lease, LeaseStep.Kind.EXPIRE).build());
+            } else {
+                leases.add(lease);
+                steps.add(checkpoint(lease, now));
+            }
+        }
+        boolean released = false;
+        if (mayExpire()) {
+            boolean held = guard.engagedAtMs() > 0;
+            for (HeldLease lease : List.copyOf(table.due().values())) {
+                boolean isReleased = guard.isReleased(lease.id());
+                if (lease.isIdle() && lease.isDue(now) && (!held || isReleased)) {
+                    released |= isReleased;
+                    guard.expired(lease.id(), now);
+                    leases.add(lease);
+                    steps.add(step(lease, LeaseStep.Kind.EXPIRE).build());
+                }
+            }
+        }
+        return new Steps(released ? guard.releaseReason() : "not kept alive in time", leases, steps);
+    }
+
+    private static LeaseStep checkpoint(HeldLease lease, long now) {
+        lease.markedNanos = now;
+        long remainingMs = TimeUnit.NANOSECONDS.toMillis(lease.deadlineNanos - now);
+        return step(lease, LeaseStep.Kind.CHECKPOINT)
+                .setRemainingMs(Math.max(1, remainingMs + 1))
+                .build();
+    }
+
+    private static LeaseStep.Builder step(HeldLease lease, LeaseStep.Kind kind) {
+        return LeaseStep.newBuilder()
+                .setLeaseId(lease.id())
+                .setGeneration(lease.row.getGeneration())
+                .setKind(kind);
+    }
+
+    /** Called when decisions about the leases are in the state, or their outcome is unknown. */
+    void settled(List<HeldLease> leases, boolean known) {
+        for (HeldLease lease : leases) {
+            lease.settling = null;
+            lease.doubtful = !known;
+            if (table.get(lease.id()) == lease && !table.due().containsKey(lease.id())) {
+                table.wake(lease, known ? lease.nextLook(checkpointNanos()) : clock.now() + RETRY_NANOS);
+            }
+        }
+    }
+
+    private void undue(HeldLease lease) {
+        if (table.due().remove(lease.id()) != null) {
+            guard.settled(lease.id());
+            table.wake(lease, lease.nextLook(checkpointNanos()));
+        }
+    }
+
+    /** Follows a lease that was written to the state. */
+    void changed(LeaseRow row) {
+        HeldLease lease = table.get(row.getId());
+        long now = clock.now();
+        if (lease == null) {
+            HeldLease added = table.add(row, now, remainingNanos(row));
+            added.markedNanos = now;
+            return;
+        }
+        if (row.getGeneration() <= lease.row.getGeneration()) {
+            return;
+        }
+        boolean becameSuspect = row.getSuspect() && !lease.row.getSuspect();
+        lease.row = row;
+        if (becameSuspect) {
+            metrics.suspected();
+            lease.deadlineNanos = now + remainingNanos(row);
+            lease.markedNanos = now;
+            table.due().remove(row.getId());
+        } else if (!row.getSuspect() && row.getRemainingMs() == 0) {
+            lease.extend(now);
+            undue(lease);
+        }
+        if (!table.due().containsKey(row.getId())) {
+            table.wake(lease, lease.nextLook(checkpointNanos()));
+        }
+    }
+
+    /** Follows a lease that was removed from the state. */
+    void ended(long id) {
+        HeldLease lease = table.get(id);
+        if (lease != null && lease.settling != null) {
+            metrics.ended();
+        }
+        guard.settled(id);
+        table.remove(id);
+    }
+
+    /** The time that a new leader gives a lease: never less than the previous leader promised. */
+    private long remainingNanos(LeaseRow row) {
+        long ms = row.getRemainingMs() > 0
+                ? row.getRemainingMs()
+                : row.getSuspect() ? settings.get().suspectGraceMs() : row.getTtlMs();
+        return TimeUnit.MILLISECONDS.toNanos(ms);
+    }
+}
