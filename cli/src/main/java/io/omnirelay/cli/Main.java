@@ -65,7 +65,7 @@ public final class Main {
     private static final Map<Class<?>, List<Class<?>>> CHILDREN = children();
 
     private static Map<Class<?>, List<Class<?>>> children() {
-        Map<Class<?>, List<Class<?>>> children = new HashMap<>(MeshCommand.BELOW);
+        Map<Class<?>, List<Class<?>>> children = new HashMap<>(MeshSubcommands.BELOW);
         children.put(
                 Main.class,
                 List.of(
@@ -77,7 +77,7 @@ public final class Main {
                         ConsoleCommand.class,
                         CompletionCommand.class,
                         ServerCommand.class));
-        children.put(MeshCommand.class, MeshCommand.COMMANDS);
+        children.put(MeshCommand.class, MeshSubcommands.COMMANDS);
         children.put(QuorumCommand.class, QuorumCommand.COMMANDS);
         return children;
     }

@@ -25,7 +25,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class AccessCommand {
+public final class AccessCommand {
 
     private static final String VERB = "As in the contract, for example CordonPeer.";
     private static final String PRINCIPAL = "As in the audit history; of a client certificate its SPIFFE id.";
@@ -127,7 +127,7 @@ final class AccessCommand {
                     List<String> groups,
             @Mixin Target target) {
         if (groups != null && principal == null) {
-            throw GlobalOptions.invalid("--group", String.join(",", groups), "--principal too: your own are known");
+            throw OptionValues.invalid("--group", String.join(",", groups), "--principal too: your own are known");
         }
         CanIRequest request = target.of(verb)
                 .setPrincipal(Texts.of(principal))

@@ -93,7 +93,7 @@ final class AccessTexts {
                     .toList();
             if (verbs.isEmpty()) {
                 // No verbs would permit all of them, which is not what the colon suggests.
-                throw GlobalOptions.invalid("--permission", text, "verbs after the colon, or the scope alone");
+                throw OptionValues.invalid("--permission", text, "verbs after the colon, or the scope alone");
             }
             permission.addAllVerbs(verbs);
         }

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParentCommand;
         description = "Makes the records of a file in the registry what the file says, and shows what that changes.",
         footer = {"", "As import --upsert. Records that the file does not name stay as they are."})
 @SuppressWarnings("NullAway.Init") // Set by picocli.
-final class ApplyCommand implements Callable<Integer> {
+public final class ApplyCommand implements Callable<Integer> {
     @ParentCommand
     MeshCommand mesh;
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class ApprovalsCommand {
+public final class ApprovalsCommand {
     private static final String ID = "The approval's id.";
 
     @ParentCommand

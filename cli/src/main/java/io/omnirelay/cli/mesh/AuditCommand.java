@@ -30,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class AuditCommand {
+public final class AuditCommand {
 
     @ParentCommand
     MeshCommand mesh;
@@ -170,17 +170,17 @@ final class AuditCommand {
                     @Nullable
                     Path file) {
         if (mesh.global().format() == Format.YAML) {
-            throw GlobalOptions.invalid("--output", "yaml", "json or nothing: an export is lines of JSON");
+            throw OptionValues.invalid("--output", "yaml", "json or nothing: an export is lines of JSON");
         }
         if (from < 0 || to < 0 || (to > 0 && from > to)) {
-            throw GlobalOptions.invalid("--from", from + ", --to: '" + to, "revisions ≥ 1, from ≤ to");
+            throw OptionValues.invalid("--from", from + ", --to: '" + to, "revisions ≥ 1, from ≤ to");
         }
         try (Session session = mesh.sessionOfOneRegion()) {
             AuditWalk walk = new AuditWalk(session);
             CountAuditResponse count = walk.count();
             long newest = AuditWalk.newest(count);
             if (to > newest) {
-                throw GlobalOptions.invalid("--to", Long.toString(to), "a revision up to " + newest);
+                throw OptionValues.invalid("--to", Long.toString(to), "a revision up to " + newest);
             }
             AuditWalk.Revisions within = walk.within(period.filter(session.clock()), count);
             long first = from == 0 ? within.from() : Math.max(from, within.from());

@@ -33,7 +33,7 @@ final class AuditVerification {
         static Link parse(String option, String text) {
             Matcher matcher = AFTER.matcher(text);
             if (!matcher.matches()) {
-                throw GlobalOptions.invalid(option, text, "REVISION=HASH as a verification before has shown them");
+                throw OptionValues.invalid(option, text, "REVISION=HASH as a verification before has shown them");
             }
             return new Link(
                     Long.parseLong(matcher.group(1)),
@@ -101,7 +101,7 @@ final class AuditVerification {
         CountAuditResponse count = walk.count();
         long from = after == null ? AuditWalk.beforeOldest(count) + 1 : after.revision() + 1;
         if (after != null && after.revision() > to) {
-            throw GlobalOptions.invalid("--after", after.revision() + "=" + after.hex(), "a revision up to " + to);
+            throw OptionValues.invalid("--after", after.revision() + "=" + after.hex(), "a revision up to " + to);
         }
         link = after != null ? after : from == 1 ? new Link(0, AuditChain.ROOT) : null;
         boolean oldestTaken = link == null;

@@ -86,7 +86,7 @@ final class BindingFields {
      */
     Binding binding(Streams streams, RegistryClock clock) {
         if (principal != null && group != null) {
-            throw GlobalOptions.invalid("--group", group, "either --principal or --group");
+            throw OptionValues.invalid("--group", group, "either --principal or --group");
         }
         Binding.Builder binding = Binding.newBuilder();
         Texts.merge(file, binding, streams);
@@ -117,10 +117,10 @@ final class BindingFields {
             binding.getMetaBuilder().putAllLabels(labels);
         }
         if (binding.getSubjectCase() == Binding.SubjectCase.SUBJECT_NOT_SET) {
-            throw GlobalOptions.invalid("--principal", "", "a --principal or a --group");
+            throw OptionValues.invalid("--principal", "", "a --principal or a --group");
         }
         if (binding.getRole().isEmpty()) {
-            throw GlobalOptions.invalid("--role", "", "the role to be given, for example mesh.read");
+            throw OptionValues.invalid("--role", "", "the role to be given, for example mesh.read");
         }
         return binding.build();
     }

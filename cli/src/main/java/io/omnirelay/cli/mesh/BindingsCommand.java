@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class BindingsCommand {
+public final class BindingsCommand {
     private static final String ID = "The binding's id.";
 
     @ParentCommand

@@ -34,7 +34,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class BootstrapCommand {
+public final class BootstrapCommand {
     private static final String ID = "The token's id, as the list shows it: not its secret.";
 
     @ParentCommand
@@ -92,13 +92,13 @@ final class BootstrapCommand {
 
         private IssueJoinTokenRequest ofWorkload() {
             if (role == null) {
-                throw GlobalOptions.invalid("--role", "", "the role of a workload, or --member for a member");
+                throw OptionValues.invalid("--role", "", "the role of a workload, or --member for a member");
             }
             if (hosts != null) {
-                throw GlobalOptions.invalid("--host", String.join(",", hosts), "it with --member only");
+                throw OptionValues.invalid("--host", String.join(",", hosts), "it with --member only");
             }
             if (spiffeId != null && peer != null) {
-                throw GlobalOptions.invalid("--peer", peer, "either --peer or --spiffe-id");
+                throw OptionValues.invalid("--peer", peer, "either --peer or --spiffe-id");
             }
             return IssueJoinTokenRequest.newBuilder()
                     .setRole(role)
@@ -108,10 +108,10 @@ final class BootstrapCommand {
 
         private IssueJoinTokenRequest ofMember(String node) {
             if (role != null || peer != null || spiffeId != null) {
-                throw GlobalOptions.invalid("--member", node, "it without --role, --peer and --spiffe-id");
+                throw OptionValues.invalid("--member", node, "it without --role, --peer and --spiffe-id");
             }
             if (hosts == null) {
-                throw GlobalOptions.invalid("--host", "", "by which names and addresses the member is reached");
+                throw OptionValues.invalid("--host", "", "by which names and addresses the member is reached");
             }
             return IssueJoinTokenRequest.newBuilder()
                     .setMember(MemberIdentity.newBuilder().setNode(node).addAllHosts(hosts))
@@ -172,7 +172,7 @@ final class BootstrapCommand {
         SecretOnce.check(secretOnly, flags);
         if (bounds.uses < 1) {
             // Unset means 1 in the API, which is not what somebody who types 0 wants.
-            throw GlobalOptions.invalid("--uses", Integer.toString(bounds.uses), "1 to 10000");
+            throw OptionValues.invalid("--uses", Integer.toString(bounds.uses), "1 to 10000");
         }
         IssueJoinTokenRequest.Builder request = purpose.request()
                 .setUsesMax(bounds.uses)
@@ -209,7 +209,7 @@ final class BootstrapCommand {
         try {
             return ByteString.copyFrom(HexFormat.of().parseHex(hex));
         } catch (IllegalArgumentException e) {
-            throw GlobalOptions.invalid("--expect-key", hex, "64 hex digits");
+            throw OptionValues.invalid("--expect-key", hex, "64 hex digits");
         }
     }
 
@@ -265,7 +265,7 @@ final class BootstrapCommand {
                     id);
         }
         if (id != null || batch == null) {
-            throw GlobalOptions.invalid("ID", Texts.of(id), "either a token's id or --batch");
+            throw OptionValues.invalid("ID", Texts.of(id), "either a token's id or --batch");
         }
         flags.confirm("revoke", batch, mesh.streams());
         return mesh.mutate(

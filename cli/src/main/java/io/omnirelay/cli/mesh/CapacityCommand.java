@@ -10,7 +10,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(name = "capacity", description = "What a node holds and does, and how much it may.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
-final class CapacityCommand implements Callable<Integer> {
+public final class CapacityCommand implements Callable<Integer> {
 
     @ParentCommand
     MeshCommand mesh;

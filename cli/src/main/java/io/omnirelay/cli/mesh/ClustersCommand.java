@@ -31,7 +31,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class ClustersCommand {
+public final class ClustersCommand {
     private static final String ID = "The cluster's id.";
 
     @ParentCommand

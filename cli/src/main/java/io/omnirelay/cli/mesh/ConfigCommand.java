@@ -30,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class ConfigCommand {
+public final class ConfigCommand {
     private static final String NAME = "The document's name.";
 
     @ParentCommand
@@ -130,7 +130,7 @@ final class ConfigCommand {
             @Option(names = "--format", paramLabel = "FORMAT", description = "text (default) or json.") @Nullable
                     String format) {
         if (format != null && !format.equals("text") && !format.equals("json")) {
-            throw GlobalOptions.invalid("--format", format, "text or json");
+            throw OptionValues.invalid("--format", format, "text or json");
         }
         boolean json = format == null ? mesh.global().format() == Format.JSON : format.equals("json");
         return ConfigValidation.run(config, sets == null ? List.of() : sets, json, mesh.streams());

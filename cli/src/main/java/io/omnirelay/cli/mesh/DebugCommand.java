@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
-final class DebugCommand {
+public final class DebugCommand {
     private static final long POLL_MS = 1_000;
 
     private static final Table<DowngradeEvent> EVENTS = Table.<DowngradeEvent>builder()

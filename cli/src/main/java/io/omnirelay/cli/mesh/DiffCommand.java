@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
         exitCodeList = {"0:The registry is what the file says.", "1:It is not.", "2 and more:It could not be found out."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
-final class DiffCommand implements Callable<Integer> {
+public final class DiffCommand implements Callable<Integer> {
     @ParentCommand
     MeshCommand mesh;
 

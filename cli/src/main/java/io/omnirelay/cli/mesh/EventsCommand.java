@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
             "With --json a line per message: opened, state, synced, change, bookmark, each with a resume token."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class EventsCommand implements Callable<Integer> {
+public final class EventsCommand implements Callable<Integer> {
 
     @ParentCommand
     MeshCommand mesh;

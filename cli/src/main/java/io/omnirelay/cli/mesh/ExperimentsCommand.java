@@ -26,7 +26,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class ExperimentsCommand {
+public final class ExperimentsCommand {
     private static final int INTERRUPTED = 130;
 
     @ParentCommand

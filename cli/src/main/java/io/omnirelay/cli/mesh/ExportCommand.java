@@ -39,7 +39,7 @@ import picocli.CommandLine.ParentCommand;
             "Of a member without a majority: --node NODE --consistency local"
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
-final class ExportCommand implements Callable<Integer> {
+public final class ExportCommand implements Callable<Integer> {
     private static final Duration PAGE_TIMEOUT_DEFAULT = Duration.ofSeconds(30);
 
     /** Kinds that every caller with read access to the mesh can read. */

@@ -11,9 +11,12 @@ import io.meshkit.v1.PromoteRegionRequest;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationMutationResponse;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Sees one failover to its end. The quorums go on without it, so a lost answer decides nothing: it asks both sides
@@ -21,30 +24,38 @@ import java.util.UUID;
  */
 final class FailoverRun {
     /** Beyond the pause that is allowed: time for an election on each side. */
-    private static final Duration GRACE = Duration.ofMinutes(1);
+    static final Duration GRACE = Duration.ofMinutes(1);
 
-    private final MeshCommand mesh;
-    private final RegionSessions sessions;
+    private final Function<String, Session> regions;
+    private final Consumer<String> steps;
     private final Session asked;
     private final Duration limit;
-    private final Poller patience;
+    private final Poller poller;
     private final PromoteRegionRequest request;
     private final ReplicationMutationResponse.Builder known = ReplicationMutationResponse.newBuilder();
     private MutationOptions options = MutationOptions.getDefaultInstance();
     private String id = "";
 
-    /** @param asked the primary; of a forced failover the target */
-    FailoverRun(MeshCommand mesh, RegionSessions sessions, Session asked, PromoteRegionRequest request) {
-        this.mesh = mesh;
-        this.sessions = sessions;
+    /**
+     * @param regions opens the session with a region, by its name
+     * @param asked   the primary, or the target of a forced failover
+     * @param grace   how long to wait beyond the pause that the request allows
+     * @param steps   is notified of each completed step, in a sentence
+     */
+    FailoverRun(
+            Function<String, Session> regions,
+            Session asked,
+            PromoteRegionRequest request,
+            Duration grace,
+            Streams streams,
+            Consumer<String> steps) {
+        this.regions = regions;
+        this.steps = steps;
         this.asked = asked;
         this.request = request;
-        this.limit = mesh.global()
-                .settings(GRACE)
-                .deadline()
-                .plusSeconds(request.getPauseMax().getSeconds());
-        // Its own limit would read as a refusal, so ours comes first.
-        this.patience = new Poller(mesh.streams(), limit.multipliedBy(10));
+        this.limit = grace.plusSeconds(request.getPauseMax().getSeconds());
+        // The poller's own timeout would read as a refusal, so ours comes first.
+        this.poller = new Poller(streams, limit.multipliedBy(10));
     }
 
     /**
@@ -60,7 +71,7 @@ final class FailoverRun {
             if (e.detail().getApplied() != ErrorDetail.Applied.APPLIED_UNKNOWN) {
                 throw e;
             }
-            say("No answer came; asking what has happened.");
+            steps.accept("No answer came; asking what has happened.");
         }
         return await();
     }
@@ -92,7 +103,7 @@ final class FailoverRun {
 
     private ReplicationMutationResponse await() {
         long begunNanos = System.nanoTime();
-        patience.await(() -> {
+        poller.await(() -> {
             if (hasEnded() || System.nanoTime() - begunNanos > limit.toNanos()) {
                 return Optional.empty();
             }
@@ -133,7 +144,7 @@ final class FailoverRun {
                 throw e;
             }
             try {
-                return Regions.status(sessions.of(request.getRegion()));
+                return Regions.status(regions.apply(request.getRegion()));
             } catch (RegistryException atTarget) {
                 // A token counts in one region only: the target's refusal says nothing about the failover.
                 e.addSuppressed(atTarget);
@@ -162,10 +173,10 @@ final class FailoverRun {
             return;
         }
         if (!now.getForced() && !known.hasReplication()) {
-            say("Writes have stopped in " + now.getFrom() + ".");
+            steps.accept("Writes have stopped in " + now.getFrom() + ".");
         }
         if (!now.getForced() && isHandedOver(now) && !isHandedOver(failover())) {
-            say(now.getTo() + " has the last change; " + now.getFrom() + " has handed over.");
+            steps.accept(now.getTo() + " has the last change; " + now.getFrom() + " has handed over.");
         }
         known.setReplication(seen);
     }
@@ -173,11 +184,5 @@ final class FailoverRun {
     private static boolean isHandedOver(Failover failover) {
         return failover.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER
                 || failover.getStep() == FailoverStep.FAILOVER_STEP_DONE;
-    }
-
-    private void say(String step) {
-        patience.clearLine();
-        mesh.text().println(step);
-        mesh.streams().flush();
     }
 }

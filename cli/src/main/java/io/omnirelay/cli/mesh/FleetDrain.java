@@ -6,7 +6,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ListAuditHeadsRequest;
-import io.meshkit.v1.ListPeersResponse;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
@@ -16,13 +16,13 @@ import io.meshkit.v1.PeerStatus;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.ResumePeerRequest;
 import io.omnirelay.cli.mesh.Poller.Missing;
-import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -38,50 +38,62 @@ import org.jspecify.annotations.Nullable;
  * <p>What it has done is in the audit history, so a run that was interrupted can go on from anywhere.
  */
 final class FleetDrain {
-    private static final int INTERRUPTED = 130;
+    /** The exit code after Ctrl-C. */
+    static final int INTERRUPTED = 130;
 
-    private final MeshCommand mesh;
-    private final FleetFlags fleet;
-    private final MutationFlags flags;
+    /**
+     * How to drain.
+     *
+     * @param returns whether drained peers go back into service
+     * @param batch   how many peers may then be out of service at once
+     * @param exec    the command to run for each drained peer; null to ask the operator instead
+     * @param run     the first revision of an interrupted run to resume, or 0
+     */
+    record Plan(boolean returns, int batch, @Nullable String exec, long run) {}
+
+    private final Plan plan;
+    private final MutationOptions options;
     private final Session session;
     private final Streams streams;
-    private final Poller patience;
+    private final Poller poller;
     private final PeerDrain drain;
     private final @Nullable OperatorScript script;
 
     /** The revision of the run's first drain; 0 before it. */
     private volatile long run;
 
-    FleetDrain(MeshCommand mesh, FleetFlags fleet, MutationFlags flags, Session session) {
-        this.mesh = mesh;
-        this.fleet = fleet;
-        this.flags = flags;
+    /** @param timeout for each wait; null to wait as long as there is progress */
+    FleetDrain(Session session, Plan plan, MutationOptions options, Streams streams, @Nullable Duration timeout) {
+        this.plan = plan;
+        this.options = options;
         this.session = session;
-        this.streams = mesh.streams();
-        this.patience = new Poller(streams, mesh.global().timeout());
-        this.drain = new PeerDrain(session, patience);
-        this.script = fleet.exec == null ? null : new OperatorScript(fleet.exec, streams);
-        this.run = fleet.run;
+        this.streams = streams;
+        this.poller = new Poller(streams, timeout);
+        this.drain = new PeerDrain(session, poller);
+        this.script = plan.exec() == null ? null : new OperatorScript(plan.exec(), streams);
+        this.run = plan.run();
     }
 
-    int run(String selector, boolean wait) {
+    /** The ids of the peers to drain. */
+    List<String> select(String selector) {
         List<Peer> selected = FleetSelector.parse(selector).peers(session);
         if (selected.isEmpty()) {
             throw RegistryException.of(
                     ErrorCode.NOT_FOUND, "no peer fits " + selector, "See them: omnirelay mesh peers list -o wide");
         }
-        List<String> peers = fleet.returns() ? serving(selected) : present(selected);
-        if (flags.dryRun) {
-            peers.forEach(peer -> drain.begin(peer, flags.options()));
-            rehearsed(peers);
-            return 0;
-        }
-        if (!peers.isEmpty()) {
-            note(peers.size() + " peers: " + String.join(", ", peers));
-            flags.confirm("drain", selector, streams);
-        }
+        return plan.returns() ? serving(selected) : present(selected);
+    }
+
+    /** Sends each peer's drain request as a dry run, and prints what would happen. */
+    void dryRun(List<String> peers) {
+        peers.forEach(peer -> drain.begin(peer, options));
+        rehearsed(peers);
+    }
+
+    /** @return the peers as they are afterwards, or empty if the run was interrupted */
+    Optional<List<Peer>> run(List<String> peers, boolean wait) {
         try (Interrupt interrupt = new Interrupt(this::stop, streams, INTERRUPTED)) {
-            if (fleet.returns()) {
+            if (plan.returns()) {
                 roll(peers);
             } else {
                 peers.forEach(this::begin);
@@ -93,11 +105,9 @@ final class FleetDrain {
             howToGoOn();
             throw e;
         }
-        if (patience.isStopped()) {
-            return INTERRUPTED;
-        }
-        result(peers);
-        return 0;
+        return poller.isStopped()
+                ? Optional.empty()
+                : Optional.of(peers.stream().map(drain::get).toList());
     }
 
     /** Those that are there; the others have no process to hand anything over. */
@@ -147,7 +157,7 @@ final class FleetDrain {
     }
 
     private void begin(String peer) {
-        PeerMutationResponse begun = drain.begin(peer, flags.options());
+        PeerMutationResponse begun = drain.begin(peer, options);
         if (run == 0 && begun.getResult().getChanged()) {
             run = begun.getResult().getRevision();
         }
@@ -160,8 +170,8 @@ final class FleetDrain {
     }
 
     private void roll(List<String> peers) {
-        for (int from = 0; from < peers.size() && !patience.isStopped(); from += fleet.batch()) {
-            List<String> batch = peers.subList(from, Math.min(peers.size(), from + fleet.batch()));
+        for (int from = 0; from < peers.size() && !poller.isStopped(); from += plan.batch()) {
+            List<String> batch = peers.subList(from, Math.min(peers.size(), from + plan.batch()));
             batch.forEach(this::begin);
             if (drain.await(batch)) {
                 note("drained: " + String.join(", ", batch));
@@ -187,22 +197,22 @@ final class FleetDrain {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            patience.stop();
+            poller.stop();
             return Map.of();
         }
     }
 
     private void takeBack(List<String> batch, Map<String, String> failed) {
         for (String peer : batch) {
-            if (!failed.containsKey(peer) && patience.await(() -> absence(peer))) {
+            if (!failed.containsKey(peer) && poller.await(() -> absence(peer))) {
                 session.call(
                         PeerServiceGrpc.getResumePeerMethod(),
                         ResumePeerRequest.newBuilder().setId(peer).build(),
-                        flags.options());
+                        options);
                 note("back in service: " + peer);
             }
         }
-        if (!failed.isEmpty() && !patience.isStopped()) {
+        if (!failed.isEmpty() && !poller.isStopped()) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "the command has failed for "
@@ -222,7 +232,7 @@ final class FleetDrain {
     }
 
     private void stop() {
-        patience.stop();
+        poller.stop();
         if (script != null) {
             script.stop();
         }
@@ -232,7 +242,7 @@ final class FleetDrain {
     private void howToGoOn() {
         if (run > 0) {
             note(
-                    fleet.returns()
+                    plan.returns()
                             ? "The run has ended before its time. To go on, repeat the command with --run " + run
                             : "The drain goes on. To wait for it again, repeat the command.");
         }
@@ -244,24 +254,14 @@ final class FleetDrain {
     }
 
     private void rehearsed(List<String> peers) {
-        if (!fleet.returns()) {
+        if (!plan.returns()) {
             streams.out().println("dry run, would drain " + String.join(", ", peers));
             return;
         }
-        for (int from = 0; from < peers.size(); from += fleet.batch()) {
+        for (int from = 0; from < peers.size(); from += plan.batch()) {
             streams.out()
                     .println("dry run, would drain and take back "
-                            + String.join(", ", peers.subList(from, Math.min(peers.size(), from + fleet.batch()))));
-        }
-    }
-
-    private void result(List<String> peers) {
-        List<Peer> now = peers.stream().map(drain::get).toList();
-        ListPeersResponse all = ListPeersResponse.newBuilder().addAllPeers(now).build();
-        switch (mesh.global().format()) {
-            case JSON -> streams.out().println(Json.of(all));
-            case YAML -> streams.out().print(Json.yamlOf(all));
-            case TABLE -> Tables.PEERS.print(now, streams);
+                            + String.join(", ", peers.subList(from, Math.min(peers.size(), from + plan.batch()))));
         }
     }
 }

@@ -41,47 +41,46 @@ final class FleetFlags {
     long run;
 
     /** Whether drained peers go back into service. */
-    boolean returns() {
+    private boolean returns() {
         return exec != null || thenWait || maxUnavailable != 0;
     }
 
-    /** How many may be out of service at once. */
-    int batch() {
-        return Math.max(1, maxUnavailable);
+    FleetDrain.Plan plan() {
+        return new FleetDrain.Plan(returns(), Math.max(1, maxUnavailable), exec, run);
     }
 
     /** @throws io.meshkit.api.RegistryException INVALID_REQUEST if they do not go together */
     void check(@Nullable String id, MutationFlags flags, Streams streams) {
         if (selector == null) {
             if (id == null) {
-                throw GlobalOptions.invalid("ID", "", "a peer, or several with --selector");
+                throw OptionValues.invalid("ID", "", "a peer, or several with --selector");
             }
             if (returns() || run != 0) {
-                throw GlobalOptions.invalid(
+                throw OptionValues.invalid(
                         "--selector", "", "it with --max-unavailable, --exec, --then-wait and --run");
             }
             return;
         }
         if (id != null) {
-            throw GlobalOptions.invalid("--selector", selector, "either a peer or --selector");
+            throw OptionValues.invalid("--selector", selector, "either a peer or --selector");
         }
         if (maxUnavailable < 0) {
-            throw GlobalOptions.invalid("--max-unavailable", Integer.toString(maxUnavailable), "1 or more");
+            throw OptionValues.invalid("--max-unavailable", Integer.toString(maxUnavailable), "1 or more");
         }
         if (!flags.ifMatch.isEmpty()
                 || !flags.requestId.isEmpty()
                 || flags.requestApproval
                 || !flags.approval.isEmpty()) {
-            throw GlobalOptions.invalid(
+            throw OptionValues.invalid(
                     "--selector",
                     selector,
                     "one peer with --if-match, --request-id, --request-approval and --approval: they are for one change");
         }
         if (exec != null && thenWait) {
-            throw GlobalOptions.invalid("--exec", exec, "either --exec or --then-wait");
+            throw OptionValues.invalid("--exec", exec, "either --exec or --then-wait");
         }
         if (returns() && exec == null && !streams.inTerminal() && !flags.dryRun) {
-            throw GlobalOptions.invalid(
+            throw OptionValues.invalid(
                     "--max-unavailable",
                     Integer.toString(maxUnavailable),
                     "--exec COMMAND too: nobody can be asked here when drained peers may go back into service");

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh;
 
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.TransportMode;
@@ -18,8 +17,6 @@ import picocli.CommandLine.ScopeType;
 /** Options of every command that talks to a quorum. */
 public final class GlobalOptions {
     private static final String TRANSPORT = "OMNIRELAY_TRANSPORT";
-    /** Longer than any duration that the registry accepts, and short enough for a clock that counts nanoseconds. */
-    private static final Duration DURATION_MAX = Duration.ofDays(10_000);
 
     @Option(
             names = "--context",
@@ -93,7 +90,7 @@ public final class GlobalOptions {
             case "table", "wide", "name" -> Format.TABLE;
             case "json" -> Format.JSON;
             case "yaml" -> Format.YAML;
-            default -> throw invalid("--output", output, "table, wide, name, json or yaml");
+            default -> throw OptionValues.invalid("--output", output, "table, wide, name, json or yaml");
         };
     }
 
@@ -137,20 +134,21 @@ public final class GlobalOptions {
         try {
             return TransportMode.parse(word);
         } catch (IllegalArgumentException e) {
-            throw invalid(transport != null ? "--transport" : TRANSPORT, word, "auto, http3, http2, grpc or grpc-h3");
+            throw OptionValues.invalid(
+                    transport != null ? "--transport" : TRANSPORT, word, "auto, http3, http2, grpc or grpc-h3");
         }
     }
 
     /** Settings for calls; without {@code --timeout}, with the given time limit. */
     public CallSettings settings(Duration timeoutDefault) {
-        Duration deadline = timeout == null ? timeoutDefault : duration("--timeout", timeout);
+        Duration deadline = timeout == null ? timeoutDefault : OptionValues.duration("--timeout", timeout);
         return CallSettings.DEFAULT.withDeadline(deadline).withNode(node);
     }
 
     /** What {@code --timeout} says; null if it is not given. */
     @Nullable
     Duration timeout() {
-        return timeout == null ? null : duration("--timeout", timeout);
+        return timeout == null ? null : OptionValues.duration("--timeout", timeout);
     }
 
     /** The requested consistency of reads. */
@@ -167,47 +165,20 @@ public final class GlobalOptions {
         switch (level) {
             case READ_LEVEL_AT_LEAST -> {
                 if (!argument.matches("\\d{1,16}")) {
-                    throw invalid("--consistency", consistency, "at-least:REVISION");
+                    throw OptionValues.invalid("--consistency", consistency, "at-least:REVISION");
                 }
                 read.setMinRevision(Long.parseLong(argument));
             }
             case READ_LEVEL_BOUNDED -> {
-                Duration staleness = duration("--consistency", argument);
+                Duration staleness = OptionValues.duration("--consistency", argument);
                 read.setMaxStaleness(RegistryException.millis(staleness.toMillis()));
             }
             default -> {
                 if (!argument.isEmpty()) {
-                    throw invalid("--consistency", consistency, parts[0] + " without an argument");
+                    throw OptionValues.invalid("--consistency", consistency, parts[0] + " without an argument");
                 }
             }
         }
         return read.build();
-    }
-
-    /** {@code 500ms}, {@code 10s}, {@code 2m}, {@code 12h}, {@code 30d}; a bare number is seconds. */
-    public static Duration duration(String option, String text) {
-        java.util.regex.Matcher matcher =
-                java.util.regex.Pattern.compile("(\\d{1,9})(ms|s|m|h|d)?").matcher(text);
-        if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-            throw invalid(option, text, "a time such as 500ms, 10s, 2m, 12h or 30d");
-        }
-        long number = Long.parseLong(matcher.group(1));
-        String unit = matcher.group(2) == null ? "s" : matcher.group(2);
-        Duration duration = switch (unit) {
-            case "ms" -> Duration.ofMillis(number);
-            case "m" -> Duration.ofMinutes(number);
-            case "h" -> Duration.ofHours(number);
-            case "d" -> Duration.ofDays(number);
-            default -> Duration.ofSeconds(number);
-        };
-        if (duration.compareTo(DURATION_MAX) > 0) {
-            throw invalid(option, text, "at most " + DURATION_MAX.toDays() + "d");
-        }
-        return duration;
-    }
-
-    static RegistryException invalid(String option, String value, String wanted) {
-        return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, option + ": '" + value + "' does not fit", "Give " + wanted + ".");
     }
 }

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParentCommand;
             "same --import-id makes each change at most once, whatever interrupted it."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
-final class ImportCommand implements Callable<Integer> {
+public final class ImportCommand implements Callable<Integer> {
     @ParentCommand
     MeshCommand mesh;
 

@@ -66,7 +66,7 @@ final class ImportFlags {
      */
     ImportSummary run(MeshCommand mesh, String file, OnExisting onExisting, boolean dryRun, boolean detailed) {
         if (concurrency < 1 || concurrency > 1024) {
-            throw GlobalOptions.invalid("--concurrency", Integer.toString(concurrency), "1 to 1024");
+            throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "1 to 1024");
         }
         Streams streams = mesh.streams();
         Format format = mesh.global().format();

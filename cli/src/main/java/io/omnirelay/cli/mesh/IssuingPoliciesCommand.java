@@ -26,7 +26,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class IssuingPoliciesCommand {
+public final class IssuingPoliciesCommand {
     private static final String NAME = "The policy's name.";
 
     @ParentCommand
@@ -113,7 +113,7 @@ final class IssuingPoliciesCommand {
         }
         if (fields.uses != null) {
             if (fields.uses < 1) {
-                throw GlobalOptions.invalid("--uses-max", fields.uses.toString(), "1 to 10000");
+                throw OptionValues.invalid("--uses-max", fields.uses.toString(), "1 to 10000");
             }
             policy.setTokenUsesMax(fields.uses);
         }

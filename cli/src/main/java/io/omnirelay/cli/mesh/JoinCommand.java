@@ -38,7 +38,7 @@ import picocli.CommandLine.ParentCommand;
         })
 @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent and the required options are set by picocli.
-final class JoinCommand implements Callable<Integer> {
+public final class JoinCommand implements Callable<Integer> {
     @ParentCommand
     BootstrapCommand bootstrap;
 
@@ -66,7 +66,7 @@ final class JoinCommand implements Callable<Integer> {
     @Override
     public Integer call() throws IOException {
         List<Endpoint> endpoints = flags.endpoints();
-        Duration asked = lifetime == null ? null : GlobalOptions.duration("--lifetime", lifetime);
+        Duration asked = lifetime == null ? null : OptionValues.duration("--lifetime", lifetime);
         checkUsable();
         Streams streams = bootstrap.mesh.streams();
         JoinTicket ticket = flags.ticket(streams);

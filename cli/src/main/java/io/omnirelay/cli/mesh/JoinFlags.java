@@ -52,7 +52,7 @@ public final class JoinFlags {
             Matcher matcher = SERVER.matcher(server);
             int port = matcher.matches() ? Integer.parseInt(matcher.group(3)) : 0;
             if (port < 1 || port > PORT_MAX) {
-                throw GlobalOptions.invalid("--server", server, "host:port, for example registry-1.example:9440");
+                throw OptionValues.invalid("--server", server, "host:port, for example registry-1.example:9440");
             }
             String host = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
             endpoints.add(new Endpoint("server-" + (endpoints.size() + 1), host, port, port));
@@ -67,7 +67,7 @@ public final class JoinFlags {
 
     private String text(Streams streams) throws IOException {
         if (token != null && tokenFile != null) {
-            throw GlobalOptions.invalid("--token-file", tokenFile, "either --token-file or --token");
+            throw OptionValues.invalid("--token-file", tokenFile, "either --token-file or --token");
         }
         if (token != null) {
             streams.err()
@@ -89,7 +89,7 @@ public final class JoinFlags {
             try {
                 return Files.readString(Path.of(tokenFile));
             } catch (IOException e) {
-                throw GlobalOptions.invalid(
+                throw OptionValues.invalid(
                         "--token-file", tokenFile, "a file that can be read: " + FileTrouble.reason(e));
             }
         }

@@ -31,7 +31,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class LeadersCommand {
+public final class LeadersCommand {
     private static final String SCOPE = "The leadership scope.";
 
     @ParentCommand

@@ -18,7 +18,7 @@ import picocli.CommandLine.ParentCommand;
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
-final class LeasesCommand {
+public final class LeasesCommand {
 
     @ParentCommand
     MeshCommand mesh;

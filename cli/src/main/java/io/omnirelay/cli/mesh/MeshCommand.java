@@ -17,7 +17,6 @@ import io.omnirelay.cli.output.Visible;
 import java.io.PrintStream;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -31,60 +30,6 @@ import picocli.CommandLine.Mixin;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class MeshCommand {
-    /** The commands below it. */
-    public static final List<Class<?>> COMMANDS = List.of(
-            PeersCommand.class,
-            ServicesCommand.class,
-            ClustersCommand.class,
-            ReplicationCommand.class,
-            ShardsCommand.class,
-            WorkersCommand.class,
-            ConfigCommand.class,
-            VersionsCommand.class,
-            LeadersCommand.class,
-            LeasesCommand.class,
-            AccessCommand.class,
-            BootstrapCommand.class,
-            PoliciesCommand.class,
-            ApprovalsCommand.class,
-            QuotasCommand.class,
-            AuditCommand.class,
-            EventsCommand.class,
-            ProbesCommand.class,
-            ExperimentsCommand.class,
-            TransactCommand.class,
-            ImportCommand.class,
-            ApplyCommand.class,
-            DiffCommand.class,
-            ExportCommand.class,
-            SnapshotCommand.class,
-            CapacityCommand.class,
-            TransportCommand.class,
-            DebugCommand.class,
-            WhoAmICommand.class);
-
-    /** The commands below those of {@link #COMMANDS} that have separate classes for them. */
-    public static final Map<Class<?>, List<Class<?>>> BELOW = Map.of(
-            AccessCommand.class,
-            List.of(
-                    TeamCommand.class,
-                    RolesCommand.class,
-                    BindingsCommand.class,
-                    TokensCommand.class,
-                    RestoreCommand.class),
-            BootstrapCommand.class,
-            List.of(
-                    JoinCommand.class,
-                    RenewCommand.class,
-                    RevokeCertificateCommand.class,
-                    IssuingPoliciesCommand.class),
-            SnapshotCommand.class,
-            List.of(SnapshotRestoreCommand.class),
-            ShardsCommand.class,
-            List.of(RebalanceCommand.class),
-            RebalanceCommand.class,
-            List.of(RebalancePolicyCommand.class));
-
     @Mixin
     GlobalOptions global = new GlobalOptions();
 
@@ -178,11 +123,11 @@ public final class MeshCommand {
      */
     <E extends Message> int watch(Message list, Watched<E> watched, ListFlags flags) {
         if (flags.limit != Long.MAX_VALUE) {
-            throw GlobalOptions.invalid("--limit", Long.toString(flags.limit), "either --limit or --watch");
+            throw OptionValues.invalid("--limit", Long.toString(flags.limit), "either --limit or --watch");
         }
         FieldDescriptor order = list.getDescriptorForType().findFieldByName("order_by");
         if (order != null && !list.getField(order).equals("")) {
-            throw GlobalOptions.invalid("--sort", list.getField(order).toString(), "either --sort or --watch");
+            throw OptionValues.invalid("--sort", list.getField(order).toString(), "either --sort or --watch");
         }
         WatchView view = global.format() != Format.TABLE
                 ? new LineView(streams, global.format())
@@ -363,9 +308,9 @@ public final class MeshCommand {
             case io.meshkit.v1.Revocation revocation -> one(BootstrapTexts.REVOCATIONS, revocation);
             case io.meshkit.v1.IssuingPolicy policy -> one(BootstrapTexts.POLICIES, policy);
             case io.meshkit.v1.JoinToken token -> one(BootstrapTexts.tokens(() -> changedMs(token.getMeta())), token);
-            case io.meshkit.v1.NamespaceQuota quota -> one(QuotasCommand.QUOTAS, quota);
+            case io.meshkit.v1.NamespaceQuota quota -> one(Tables.QUOTAS, quota);
             case io.meshkit.v1.Service service -> one(ServiceTexts.SERVICES, service);
-            case io.meshkit.v1.Worker worker -> one(WorkersCommand.WORKERS, worker);
+            case io.meshkit.v1.Worker worker -> one(RebalanceTexts.WORKERS, worker);
             case io.meshkit.v1.RebalancePolicy policy -> one(RebalanceTexts.POLICIES, policy);
             case io.meshkit.v1.RebalancePlan plan -> one(RebalanceTexts.PLANS, plan);
             case io.meshkit.v1.Approval approval -> one(PolicyTexts.APPROVALS, approval);

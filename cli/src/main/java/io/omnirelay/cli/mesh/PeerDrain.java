@@ -44,11 +44,11 @@ final class PeerDrain {
             PageRequest.newBuilder().setSize(500).build();
 
     private final Session session;
-    private final Poller patience;
+    private final Poller poller;
 
-    PeerDrain(Session session, Poller patience) {
+    PeerDrain(Session session, Poller poller) {
         this.session = session;
-        this.patience = patience;
+        this.poller = poller;
     }
 
     /**
@@ -106,7 +106,7 @@ final class PeerDrain {
     boolean await(Collection<String> ids) {
         String label = "draining " + (ids.size() > NAMED_MAX ? ids.size() + " peers" : String.join(", ", ids));
         Remains remains = new Remains(label, ids.size());
-        boolean ended = patience.await(() -> {
+        boolean ended = poller.await(() -> {
             List<String> draining = draining(ids);
             return draining.isEmpty() ? Optional.empty() : Optional.of(remains.of(draining));
         });

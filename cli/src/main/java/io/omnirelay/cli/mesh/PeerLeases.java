@@ -46,7 +46,7 @@ final class PeerLeases {
 
     static int list(MeshCommand mesh, ListPeersRequest request, ListFlags flags) {
         if (mesh.global().format() != Format.TABLE) {
-            throw GlobalOptions.invalid("--leases", mesh.global().format().toString(), "it makes a table only");
+            throw OptionValues.invalid("--leases", mesh.global().format().toString(), "it makes a table only");
         }
         try (Session session = mesh.session()) {
             Iterator<Peer> peers = session.client()

@@ -8,6 +8,7 @@ import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.LabelPeerRequest;
 import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListPeersResponse;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
@@ -23,6 +24,7 @@ import io.meshkit.v1.UpdatePeerRequest;
 import io.omnirelay.cli.output.Streams;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -37,7 +39,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class PeersCommand {
+public final class PeersCommand {
     private static final String ID = "The peer's id.";
     private static final int INTERRUPTED = 130;
 
@@ -84,7 +86,7 @@ final class PeersCommand {
                 .setSearch(Texts.of(search))
                 .build();
         if (watch.on && leases) {
-            throw GlobalOptions.invalid("--leases", "true", "either --leases or --watch");
+            throw OptionValues.invalid("--leases", "true", "either --leases or --watch");
         }
         if (watch.on) {
             return mesh.watch(request, Watched.PEERS, flags);
@@ -150,7 +152,7 @@ final class PeersCommand {
             } else if (change.length() > 1 && change.endsWith("-")) {
                 removed.add(change.substring(0, change.length() - 1));
             } else {
-                throw GlobalOptions.invalid("label", change, "key=value to set or key- to remove");
+                throw OptionValues.invalid("label", change, "key=value to set or key- to remove");
             }
         }
         return mesh.mutate(
@@ -194,11 +196,9 @@ final class PeersCommand {
         fleet.check(id, flags, mesh.streams());
         if (fleet.selector != null) {
             if (complete) {
-                throw GlobalOptions.invalid("--complete", "true", "one peer with it, not --selector");
+                throw OptionValues.invalid("--complete", "true", "one peer with it, not --selector");
             }
-            try (Session session = mesh.session()) {
-                return new FleetDrain(mesh, fleet, flags, session).run(fleet.selector, !noWait);
-            }
+            return drainFleet(fleet.selector, fleet.plan(), !noWait, flags);
         }
         String peer = Texts.of(id);
         return complete
@@ -214,16 +214,38 @@ final class PeersCommand {
                 : drain(peer, noWait, flags);
     }
 
+    private int drainFleet(String selector, FleetDrain.Plan plan, boolean wait, MutationFlags flags) {
+        Streams streams = mesh.streams();
+        try (Session session = mesh.session()) {
+            FleetDrain drain = new FleetDrain(
+                    session, plan, flags.options(), streams, mesh.global().timeout());
+            List<String> peers = drain.select(selector);
+            if (flags.dryRun) {
+                drain.dryRun(peers);
+                return 0;
+            }
+            if (!peers.isEmpty()) {
+                streams.err().println(peers.size() + " peers: " + String.join(", ", peers));
+                streams.err().flush();
+                flags.confirm("drain", selector, streams);
+            }
+            Optional<List<Peer>> drained = drain.run(peers, wait);
+            drained.ifPresent(now -> mesh.print(
+                    ListPeersResponse.newBuilder().addAllPeers(now).build(), () -> Tables.PEERS.print(now, streams)));
+            return drained.isPresent() ? 0 : FleetDrain.INTERRUPTED;
+        }
+    }
+
     private int drain(String id, boolean noWait, MutationFlags flags) {
         Streams streams = mesh.streams();
         flags.confirm("drain", id, streams);
         try (Session session = mesh.session()) {
-            Poller patience = new Poller(streams, mesh.global().timeout());
-            PeerDrain drain = new PeerDrain(session, patience);
+            Poller poller = new Poller(streams, mesh.global().timeout());
+            PeerDrain drain = new PeerDrain(session, poller);
             PeerMutationResponse response = drain.begin(id, flags.options());
             if (response.getPeer().getHandsOver() && !noWait && !flags.changesNothing()) {
                 Runnable leave = () -> {
-                    patience.stop();
+                    poller.stop();
                     streams.err()
                             .println("The drain of " + id + " goes on. To end it: omnirelay mesh peers resume " + id);
                 };

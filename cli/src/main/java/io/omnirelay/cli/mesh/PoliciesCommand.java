@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class PoliciesCommand {
+public final class PoliciesCommand {
     private static final String ID = "The policy's id.";
 
     @ParentCommand

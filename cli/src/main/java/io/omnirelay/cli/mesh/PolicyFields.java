@@ -107,7 +107,7 @@ final class PolicyFields {
             policy.getMetaBuilder().putAllLabels(labels);
         }
         if (policy.getVerbsCount() == 0) {
-            throw GlobalOptions.invalid("--verb", "", "at least one, for example DrainPeer, Delete* or *");
+            throw OptionValues.invalid("--verb", "", "at least one, for example DrainPeer, Delete* or *");
         }
         return policy.build();
     }

@@ -24,7 +24,7 @@ import picocli.CommandLine.ParentCommand;
         addMethodSubcommands = false)
 @IgnoredOptions("--consistency")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class ProbesCommand {
+public final class ProbesCommand {
     @ParentCommand
     MeshCommand mesh;
 

@@ -13,6 +13,7 @@ import io.meshkit.v1.RegionState;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationMutationResponse;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -53,7 +54,7 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
         Failover last = own.getReplication().getFailover();
         if (Regions.runs(last) && last.getTo().equals(request.getRegion()) && !flags.changesNothing()) {
             mesh.text().println("The failover to " + last.getTo() + " runs already.");
-            return done(new FailoverRun(mesh, sessions, primary, request).attach(own.getReplication()));
+            return done(failover(primary, request).attach(own.getReplication()));
         }
         return isPrimary(own, request) ? already(own) : run(primary, request);
     }
@@ -137,7 +138,15 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
         requirePassed(checks, request);
         mesh.streams().flush();
         flags.confirm(request.getForce() ? "force-promote" : "promote", request.getRegion(), mesh.streams());
-        return done(new FailoverRun(mesh, sessions, asked, request).begin(flags.options()));
+        return done(failover(asked, request).begin(flags.options()));
+    }
+
+    private FailoverRun failover(Session asked, PromoteRegionRequest request) {
+        Duration grace = mesh.global().settings(FailoverRun.GRACE).deadline();
+        return new FailoverRun(sessions::of, asked, request, grace, mesh.streams(), step -> {
+            mesh.text().println(step);
+            mesh.streams().flush();
+        });
     }
 
     /** The quorum's checks, and what policies ask for. */

@@ -8,7 +8,6 @@ import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.QuotaServiceGrpc;
-import io.omnirelay.cli.output.Table;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,14 +22,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class QuotasCommand {
-    static final Table<NamespaceQuota> QUOTAS = Table.<NamespaceQuota>builder()
-            .text("NAMESPACE", NamespaceQuota::getNamespace)
-            .number("SHARDS-MAX", NamespaceQuota::getShardsMax)
-            .number("REVISION", quota -> quota.getMeta().getModRevision())
-            .text("DESCRIPTION", NamespaceQuota::getDescription)
-            .build();
-
+public final class QuotasCommand {
     private static final String NAMESPACE = "The namespace; * for each one without a quota of its own.";
 
     @ParentCommand
@@ -48,7 +40,7 @@ final class QuotasCommand {
                         .setSearch(Texts.of(search))
                         .build(),
                 NamespaceQuota.class,
-                QUOTAS,
+                Tables.QUOTAS,
                 flags);
     }
 

@@ -39,7 +39,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class RebalanceCommand {
+public final class RebalanceCommand {
     private static final String PLAN = "The plan's id, or its namespace. Default: the only plan that is open.";
 
     @ParentCommand
@@ -64,7 +64,7 @@ final class RebalanceCommand {
                     if (namespace != null && streams.rows() != Rows.NAMES) {
                         response.getStatusesList().forEach(status -> {
                             streams.out().println();
-                            SimulationView.LOADS.print(status.getLoadsList(), streams);
+                            RebalanceTexts.LOADS.print(status.getLoadsList(), streams);
                         });
                     }
                 });

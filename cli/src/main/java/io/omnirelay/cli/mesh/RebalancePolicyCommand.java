@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class RebalancePolicyCommand {
+public final class RebalancePolicyCommand {
     private static final String NAMESPACE = "The namespace.";
 
     @ParentCommand

@@ -195,15 +195,14 @@ final class RebalancePolicyFields {
     private static MaintenanceWindow window(String text) {
         Matcher matcher = WINDOW.matcher(text);
         if (!matcher.matches()) {
-            throw GlobalOptions.invalid(
-                    "--window", text, "[DAYS@]HH:MM+TIME, for example 02:00+4h or sat,sun@02:00+4h");
+            throw OptionValues.invalid("--window", text, "[DAYS@]HH:MM+TIME, for example 02:00+4h or sat,sun@02:00+4h");
         }
         String days = matcher.group(1);
         return MaintenanceWindow.newBuilder()
                 .addAllDays(days == null ? List.of() : Arrays.asList(days.split(",")))
                 .setStart(matcher.group(2))
                 .setLength(Durations.fromMillis(
-                        GlobalOptions.duration("--window", matcher.group(3)).toMillis()))
+                        OptionValues.duration("--window", matcher.group(3)).toMillis()))
                 .build();
     }
 }

@@ -5,6 +5,8 @@ import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RebalanceStatus;
+import io.meshkit.v1.SimulatedLoad;
+import io.meshkit.v1.Worker;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
@@ -59,6 +61,26 @@ final class RebalanceTexts {
             .text("SCORES", RebalanceTexts::scores)
             .build();
 
+    static final Table<Worker> WORKERS = Table.<Worker>builder()
+            .name("NAMESPACE", Worker::getNamespace)
+            .name("NODE", Worker::getNodeId)
+            .state("STATE", worker -> worker.getRetiring() ? "retiring" : "active")
+            .number("LEASE", worker -> worker.getLease().getId())
+            .text("TTL", worker -> Names.of(worker.getLease().getTtl()))
+            .number("WEIGHT", worker -> worker.getWeight() == 0 ? "1" : number(worker.getWeight()))
+            .text("CAPACITY", worker -> worker.getCapacity() == 0 ? "" : number(worker.getCapacity()))
+            .number("REVISION", worker -> worker.getMeta().getModRevision())
+            .build();
+
+    static final Table<SimulatedLoad> LOADS = Table.<SimulatedLoad>builder()
+            .text("NODE", SimulatedLoad::getNodeId)
+            .number("SHARDS", SimulatedLoad::getCurrentShards)
+            .number("PROPOSED", SimulatedLoad::getProposedShards)
+            .number("FAIR", load -> String.format(Locale.ROOT, "%.1f", load.getFairShards()))
+            .number("CAPACITY", load -> String.format(Locale.ROOT, "%.1f", load.getCurrentCapacity()))
+            .number("PROPOSED CAPACITY", load -> String.format(Locale.ROOT, "%.1f", load.getProposedCapacity()))
+            .build();
+
     private RebalanceTexts() {}
 
     /** The whole plan: what moves and why, and what the nodes have before and after. */
@@ -68,7 +90,7 @@ final class RebalanceTexts {
         }
         MOVES.print(plan.getMovesList(), streams);
         streams.out().println();
-        SimulationView.LOADS.print(plan.getLoadsList(), streams);
+        RebalanceTexts.LOADS.print(plan.getLoadsList(), streams);
     }
 
     /** What a move's state is called; unlike other enums, the first one has a meaning. */

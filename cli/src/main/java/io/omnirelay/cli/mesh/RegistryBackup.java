@@ -16,6 +16,7 @@ import io.meshkit.v1.ListCredentialHashesResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupWriter;
 import java.io.IOException;
@@ -71,12 +72,12 @@ final class RegistryBackup {
     }
 
     /** @param bytesPerSecond before compression; 0: no limit */
-    RegistryBackup(Session session, MeshCommand mesh, String clusterId, long bytesPerSecond) {
+    RegistryBackup(Session session, Streams streams, String clusterId, long bytesPerSecond) {
         this.session = session;
         this.walk = new AuditWalk(session);
-        this.scan = new RecordScan(session, mesh.global().node());
-        this.progress = new Progress(mesh.streams());
-        this.err = mesh.streams().err();
+        this.scan = new RecordScan(session, session.settings().node());
+        this.progress = new Progress(streams);
+        this.err = streams.err();
         this.clusterId = clusterId;
         this.bytesPerSecond = bytesPerSecond;
     }

@@ -37,12 +37,12 @@ final class RegistryClock {
 
     /** An RFC 3339 time, or a duration from now. */
     Timestamp time(String option, String text) {
-        return text.matches(LENGTH) ? in(GlobalOptions.duration(option, text)) : fixed(option, text, "from now");
+        return text.matches(LENGTH) ? in(OptionValues.duration(option, text)) : fixed(option, text, "from now");
     }
 
     /** An RFC 3339 time, or a duration before now. */
     Timestamp past(String option, String text) {
-        return text.matches(LENGTH) ? in(GlobalOptions.duration(option, text).negated()) : fixed(option, text, "ago");
+        return text.matches(LENGTH) ? in(OptionValues.duration(option, text).negated()) : fixed(option, text, "ago");
     }
 
     /** The time after this duration; a negative one gives a past time. */
@@ -88,7 +88,7 @@ final class RegistryClock {
                     .setNanos(time.getNano())
                     .build();
         } catch (DateTimeException e) {
-            throw GlobalOptions.invalid(
+            throw OptionValues.invalid(
                     option, text, "a time such as 2027-01-31T12:00:00Z, or how long " + side + ", such as 12h");
         }
     }

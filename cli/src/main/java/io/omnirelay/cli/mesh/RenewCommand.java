@@ -32,7 +32,7 @@ import picocli.CommandLine.ParentCommand;
         })
 @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
-final class RenewCommand implements Callable<Integer> {
+public final class RenewCommand implements Callable<Integer> {
     /** The part of a certificate's life after which it is due, as in the registry's hint: leaves time for retries. */
     private static final double DUE = 0.6;
 
@@ -54,7 +54,7 @@ final class RenewCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        Duration asked = lifetime == null ? null : GlobalOptions.duration("--lifetime", lifetime);
+        Duration asked = lifetime == null ? null : OptionValues.duration("--lifetime", lifetime);
         Renewer renewer = new Renewer(directory);
         Streams streams = bootstrap.mesh.streams();
         Format format = bootstrap.mesh.global().format();

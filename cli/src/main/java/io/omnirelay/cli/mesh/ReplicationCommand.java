@@ -37,7 +37,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class ReplicationCommand {
+public final class ReplicationCommand {
     private static final String REGION = "The region's name.";
     private static final Duration FIRST_CONTACT = Duration.ofSeconds(5);
 

@@ -30,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {"0:The token that was printed is an administrator's.", "6:No node that leads has looked here."})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class RestoreCommand implements Callable<Integer> {
+public final class RestoreCommand implements Callable<Integer> {
     private static final int TOKEN_BYTES = 32;
     private static final long LOOK_MS = 100;
 
@@ -57,7 +57,7 @@ final class RestoreCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        long waitMs = GlobalOptions.duration("--wait", wait).toMillis();
+        long waitMs = OptionValues.duration("--wait", wait).toMillis();
         byte[] random = new byte[TOKEN_BYTES];
         new SecureRandom().nextBytes(random);
         String token = "mkr_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);

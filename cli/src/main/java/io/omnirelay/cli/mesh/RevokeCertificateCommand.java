@@ -25,7 +25,7 @@ import picocli.CommandLine.ParentCommand;
             "Certificates that the registry has not issued are not known to it: revoke the bindings of their SPIFFE id."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class RevokeCertificateCommand implements Callable<Integer> {
+public final class RevokeCertificateCommand implements Callable<Integer> {
     @ParentCommand
     BootstrapCommand bootstrap;
 
@@ -72,7 +72,7 @@ final class RevokeCertificateCommand implements Callable<Integer> {
             named++;
         }
         if (named != 1) {
-            throw GlobalOptions.invalid("SERIAL", Texts.of(serial), "one of a serial number, --spiffe-id and --batch");
+            throw OptionValues.invalid("SERIAL", Texts.of(serial), "one of a serial number, --spiffe-id and --batch");
         }
         return request.build();
     }

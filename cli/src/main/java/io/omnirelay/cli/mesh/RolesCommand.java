@@ -24,7 +24,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class RolesCommand {
+public final class RolesCommand {
     private static final String NAME = "The role's name; of a new one not mesh.*.";
     static final String FORCE = "Also if nobody could administer the registry any more.";
 
@@ -88,7 +88,7 @@ final class RolesCommand {
             role.getMetaBuilder().putAllLabels(labels);
         }
         if (role.getPermissionsCount() == 0) {
-            throw GlobalOptions.invalid("NAME", name, "at least one --permission, or a --file that has some");
+            throw OptionValues.invalid("NAME", name, "at least one --permission, or a --file that has some");
         }
         return access.mesh.mutate(
                 AccessServiceGrpc.getPutRoleMethod(),

@@ -36,7 +36,7 @@ record SecretOnce<R extends Message>(
     /** @throws RegistryException INVALID_REQUEST if there would be no secret to print */
     static void check(boolean secretOnly, MutationFlags flags) {
         if (secretOnly && flags.changesNothing()) {
-            throw GlobalOptions.invalid(
+            throw OptionValues.invalid(
                     "--secret-only", "true", "--secret-only alone: neither with --dry-run nor with --request-approval");
         }
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class ServicesCommand {
+public final class ServicesCommand {
     private static final String NAME = "The service.";
 
     @ParentCommand

@@ -35,7 +35,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
-final class ShardsCommand {
+public final class ShardsCommand {
 
     @ParentCommand
     MeshCommand mesh;
@@ -101,7 +101,7 @@ final class ShardsCommand {
                 .build();
         if (watch.on) {
             if (holder != null) {
-                throw GlobalOptions.invalid("--holder", holder, "either --holder or --watch");
+                throw OptionValues.invalid("--holder", holder, "either --holder or --watch");
             }
             return mesh.watch(request, Watched.SHARDS, flags);
         }

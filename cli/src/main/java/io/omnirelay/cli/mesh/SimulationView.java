@@ -2,7 +2,6 @@ package io.omnirelay.cli.mesh;
 
 import io.meshkit.v1.SimulateShardsResponse;
 import io.meshkit.v1.SimulatedAssignment;
-import io.meshkit.v1.SimulatedLoad;
 import io.meshkit.v1.SimulationNode;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
@@ -14,15 +13,6 @@ import picocli.CommandLine.TypeConversionException;
 /** Requests and output of a simulation of shard owners. */
 final class SimulationView {
     private static final Pattern NODE = Pattern.compile("([^=@/]+)(?:=([0-9.]+))?(?:@([^/]*)(?:/(.*))?)?");
-
-    static final Table<SimulatedLoad> LOADS = Table.<SimulatedLoad>builder()
-            .text("NODE", SimulatedLoad::getNodeId)
-            .number("SHARDS", SimulatedLoad::getCurrentShards)
-            .number("PROPOSED", SimulatedLoad::getProposedShards)
-            .number("FAIR", load -> String.format(Locale.ROOT, "%.1f", load.getFairShards()))
-            .number("CAPACITY", load -> String.format(Locale.ROOT, "%.1f", load.getCurrentCapacity()))
-            .number("PROPOSED CAPACITY", load -> String.format(Locale.ROOT, "%.1f", load.getProposedCapacity()))
-            .build();
 
     private static final Table<SimulatedAssignment> ASSIGNMENTS = Table.<SimulatedAssignment>builder()
             .name("NAMESPACE", SimulatedAssignment::getNamespace)
@@ -57,7 +47,7 @@ final class SimulationView {
     static void print(SimulateShardsResponse response, Streams streams) {
         ASSIGNMENTS.print(response.getAssignmentsList(), streams);
         streams.out().println();
-        LOADS.print(response.getLoadsList(), streams);
+        RebalanceTexts.LOADS.print(response.getLoadsList(), streams);
         streams.out().println();
         double share = response.getShards() == 0 ? 0 : 100.0 * response.getMovedShards() / response.getShards();
         streams.out()

@@ -37,7 +37,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class SnapshotCommand {
+public final class SnapshotCommand {
     /** Large registries take their time for a step. */
     static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
@@ -83,8 +83,8 @@ final class SnapshotCommand {
                             paramLabel = "N",
                             description = "Read no faster, counted before compression. Default: no limit.")
                     long bytesPerSecond) {
-        Duration age = fullEvery == null ? Duration.ofDays(7) : GlobalOptions.duration("--full-every", fullEvery);
-        Duration kept = keep == null ? null : GlobalOptions.duration("--keep", keep);
+        Duration age = fullEvery == null ? Duration.ofDays(7) : OptionValues.duration("--full-every", fullEvery);
+        Duration kept = keep == null ? null : OptionValues.duration("--keep", keep);
         Path target = Path.of(name);
         boolean isNewDirectory = name.endsWith("/") && Files.notExists(target);
         boolean isStandardOutput = target.equals(BackupFolder.STANDARD_STREAM);
@@ -96,14 +96,14 @@ final class SnapshotCommand {
                     "End its name with / to make it, or leave the option out to save one file.");
         }
         if (pruneOthers && kept == null) {
-            throw GlobalOptions.invalid("--prune-other-histories", "true", "--keep with it");
+            throw OptionValues.invalid("--prune-other-histories", "true", "--keep with it");
         }
         Streams streams = mesh.streams();
         if (isStandardOutput && streams.outTerminal()) {
-            throw GlobalOptions.invalid("FILE|DIR", "-", "a pipe or a file as standard output: a backup is binary");
+            throw OptionValues.invalid("FILE|DIR", "-", "a pipe or a file as standard output: a backup is binary");
         }
         try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
-            SnapshotSaving saving = new SnapshotSaving(session, mesh, bytesPerSecond);
+            SnapshotSaving saving = new SnapshotSaving(session, mesh.streams(), bytesPerSecond);
             // The output holds the backup alone, so nothing else is printed.
             if (isStandardOutput || (target.equals(Path.of("/dev/stdout")) && !streams.outTerminal())) {
                 toStandardOutput(saving, streams.out());
@@ -202,7 +202,7 @@ final class SnapshotCommand {
             @Parameters(paramLabel = "FILE|DIR") Path source,
             @Option(names = "--max-age", paramLabel = "DURATION", description = "Default: 1d.") @Nullable
                     String maxAge) {
-        Duration limit = maxAge == null ? Duration.ofDays(1) : GlobalOptions.duration("--max-age", maxAge);
+        Duration limit = maxAge == null ? Duration.ofDays(1) : OptionValues.duration("--max-age", maxAge);
         try (BackupFolder folder = open(source)) {
             folder.unreadable().forEach(problem -> warn(problem.detail().getMessage()));
             SavedHistory history = folder.histories().getFirst();

@@ -46,7 +46,7 @@ import picocli.CommandLine.ParentCommand;
             "To rebuild a lost quorum with its credentials: omnirelay quorum recover."
         })
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
-final class SnapshotRestoreCommand implements Callable<Integer> {
+public final class SnapshotRestoreCommand implements Callable<Integer> {
     /** From this feature level on, the quorum knows the newer fields of {@link RestoreBegin}. */
     private static final int RECOVERY_LEVEL = 3;
 
@@ -120,7 +120,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (revision != null && time != null) {
-            throw GlobalOptions.invalid("--time", time, "either --revision or --time");
+            throw OptionValues.invalid("--time", time, "either --revision or --time");
         }
         MeshCommand mesh = snapshot.mesh;
         try (BackupFolder folder = snapshot.open(source);
@@ -248,7 +248,7 @@ final class SnapshotRestoreCommand implements Callable<Integer> {
             Path candidate = Path.of("before-restore-" + seconds + ".backup");
             file = Files.exists(candidate) ? null : candidate;
         }
-        SnapshotSaving saving = new SnapshotSaving(session, snapshot.mesh, 0);
+        SnapshotSaving saving = new SnapshotSaving(session, snapshot.mesh.streams(), 0);
         if (OutputFile.isStream(file)) {
             OutputFile.write(file, saving::toStream);
         } else {

@@ -35,12 +35,12 @@ final class SnapshotSaving {
     private final RegistryBackup registry;
 
     /** @param bytesPerSecond before compression; 0: no limit */
-    SnapshotSaving(Session session, MeshCommand mesh, long bytesPerSecond) {
+    SnapshotSaving(Session session, Streams streams, long bytesPerSecond) {
         this.session = session;
-        this.streams = mesh.streams();
+        this.streams = streams;
         this.status =
                 session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
-        this.registry = new RegistryBackup(session, mesh, status.getClusterId(), bytesPerSecond);
+        this.registry = new RegistryBackup(session, streams, status.getClusterId(), bytesPerSecond);
     }
 
     /** Writes a full backup to a stream. What has been sent cannot be taken back, so there is only one attempt. */

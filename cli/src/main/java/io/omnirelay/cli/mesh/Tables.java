@@ -5,6 +5,7 @@ import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.Leadership;
+import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerVersions;
 import io.meshkit.v1.RecordChange;
@@ -127,6 +128,13 @@ final class Tables {
             .heavy("RECORD", a -> a.getDeniedCount() > 0 ? denied(a.getDeniedList()) : changes(a.getChangesList()))
             .text("TICKET", AuditEntry::getChangeTicket)
             .prose("REASON", AuditEntry::getReason)
+            .build();
+
+    static final Table<NamespaceQuota> QUOTAS = Table.<NamespaceQuota>builder()
+            .text("NAMESPACE", NamespaceQuota::getNamespace)
+            .number("SHARDS-MAX", NamespaceQuota::getShardsMax)
+            .number("REVISION", quota -> quota.getMeta().getModRevision())
+            .text("DESCRIPTION", NamespaceQuota::getDescription)
             .build();
 
     private Tables() {}

@@ -42,7 +42,7 @@ import picocli.CommandLine.ParentCommand;
             "Of several of --namespace, --cluster and --config each holds. For anything finer: bindings grant, tokens issue."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class TeamCommand implements Callable<Integer> {
+public final class TeamCommand implements Callable<Integer> {
     /** The usual purposes of a team's access. */
     enum Job {
         operator("mesh.operate", Duration.ofDays(30)),
@@ -129,7 +129,7 @@ final class TeamCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         checkOptions();
-        Duration holds = life == null ? job.life : GlobalOptions.duration("--for", life);
+        Duration holds = life == null ? job.life : OptionValues.duration("--for", life);
         ClientContext own = Session.load(ContextResolver.of(access.mesh.global().context(), access.mesh.streams())
                 .readable());
         Path target = directory.toAbsolutePath().normalize();

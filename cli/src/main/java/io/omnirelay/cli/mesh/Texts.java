@@ -32,7 +32,7 @@ final class Texts {
 
     /** A duration as people write it, for example 30s. */
     static Duration duration(String option, String text) {
-        return Durations.fromMillis(GlobalOptions.duration(option, text).toMillis());
+        return Durations.fromMillis(OptionValues.duration(option, text).toMillis());
     }
 
     /** Merges a file with one message into the builder, if one was given. */

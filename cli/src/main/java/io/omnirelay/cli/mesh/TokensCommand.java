@@ -27,7 +27,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class TokensCommand {
+public final class TokensCommand {
     private static final String ID = "The token's id, as the list shows it: not its secret.";
 
     @ParentCommand
@@ -67,10 +67,10 @@ final class TokensCommand {
                 .setBatchId(Texts.of(batch))
                 .setSearch(Texts.of(search));
         if (ending != null && before != null) {
-            throw GlobalOptions.invalid("--ending", before, "either --ending or --ending-within");
+            throw OptionValues.invalid("--ending", before, "either --ending or --ending-within");
         }
-        Duration within = ending == null ? null : GlobalOptions.duration("--ending-within", ending);
-        Duration idle = unused == null ? null : GlobalOptions.duration("--unused-for", unused);
+        Duration within = ending == null ? null : OptionValues.duration("--ending-within", ending);
+        Duration idle = unused == null ? null : OptionValues.duration("--unused-for", unused);
         try (Session session = access.mesh.session()) {
             if (within != null) {
                 request.setExpiresAfter(session.clock().in(Duration.ZERO))

@@ -20,7 +20,7 @@ import picocli.CommandLine.ParentCommand;
             "    - assignShard: {namespace: events, shardId: s-1, ownerNodeId: gateway-2}"
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
-final class TransactCommand implements Callable<Integer> {
+public final class TransactCommand implements Callable<Integer> {
 
     @ParentCommand
     MeshCommand mesh;

@@ -25,7 +25,7 @@ import picocli.CommandLine.ParentCommand;
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
-final class TransportCommand {
+public final class TransportCommand {
     private static final Table<NegotiatedCalls> CALLS = Table.<NegotiatedCalls>builder()
             .text("ENDPOINT", NegotiatedCalls::getEndpoint)
             .text("TRANSPORT", NegotiatedCalls::getTransport)

@@ -21,7 +21,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
-final class VersionsCommand {
+public final class VersionsCommand {
 
     @ParentCommand
     MeshCommand mesh;

@@ -10,7 +10,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(name = "whoami", description = "Shows as whom the quorum knows you, and what you may do.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
-final class WhoAmICommand implements Callable<Integer> {
+public final class WhoAmICommand implements Callable<Integer> {
 
     @ParentCommand
     MeshCommand mesh;

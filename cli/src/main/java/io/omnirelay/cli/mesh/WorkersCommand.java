@@ -37,18 +37,7 @@ import picocli.CommandLine.ParentCommand;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
-final class WorkersCommand {
-    static final Table<Worker> WORKERS = Table.<Worker>builder()
-            .name("NAMESPACE", Worker::getNamespace)
-            .name("NODE", Worker::getNodeId)
-            .state("STATE", worker -> worker.getRetiring() ? "retiring" : "active")
-            .number("LEASE", worker -> worker.getLease().getId())
-            .text("TTL", worker -> Names.of(worker.getLease().getTtl()))
-            .number("WEIGHT", worker -> worker.getWeight() == 0 ? "1" : RebalanceTexts.number(worker.getWeight()))
-            .text("CAPACITY", worker -> worker.getCapacity() == 0 ? "" : RebalanceTexts.number(worker.getCapacity()))
-            .number("REVISION", worker -> worker.getMeta().getModRevision())
-            .build();
-
+public final class WorkersCommand {
     private static final Table<ShardClaimOutcome> OUTCOMES = Table.<ShardClaimOutcome>builder()
             .name("SHARD", ShardClaimOutcome::getShardId)
             .state("OUTCOME", outcome -> Names.of(outcome.getKind()))
@@ -117,7 +106,7 @@ final class WorkersCommand {
                         .setSearch(Texts.of(search))
                         .build(),
                 Worker.class,
-                WORKERS,
+                RebalanceTexts.WORKERS,
                 flags);
     }
 

@@ -54,7 +54,7 @@ record XdsBootstrap(ClientContext context, String id, String region, String zone
                 requireCertificate(client);
                 yield envoy();
             }
-            default -> throw GlobalOptions.invalid("CLIENT", client, "grpc-java, grpc or envoy");
+            default -> throw OptionValues.invalid("CLIENT", client, "grpc-java, grpc or envoy");
         };
     }
 

@@ -120,7 +120,7 @@ public final class DoctorCommand implements Callable<Integer> {
                             view.nodes().stream()
                                     .filter(seen -> !seen.named())
                                     .flatMap(seen -> view.member(seen.node()).stream())
-                                    .map(NodeSpec::endpointOf))
+                                    .map(Addresses::endpointOf))
                     .toList();
             long ready = view.nodes().stream().filter(Seen::ready).count();
             String found = ready + " of " + view.nodes().size() + " members are ready, "

@@ -114,7 +114,7 @@ final class MemberPoll implements AutoCloseable {
         List<Endpoint> wanted = members.stream()
                 .filter(member -> !names.contains(member.getNode()))
                 .filter(member -> !member.getGrpcAddress().isEmpty())
-                .map(NodeSpec::endpointOf)
+                .map(Addresses::endpointOf)
                 .toList();
         if (!wanted.equals(elsewhere)) {
             close();

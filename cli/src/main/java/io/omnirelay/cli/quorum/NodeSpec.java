@@ -1,7 +1,6 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.client.Endpoint;
-import io.meshkit.v1.QuorumMember;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -39,17 +38,6 @@ record NodeSpec(String node, String host, int httpsPort) {
 
     static NodeSpec of(Endpoint endpoint) {
         return new NodeSpec(endpoint.node(), endpoint.host(), endpoint.httpsPort());
-    }
-
-    /** The address where a member serves clients, as it reports it. */
-    static Endpoint endpointOf(QuorumMember member) {
-        String grpc = member.getGrpcAddress();
-        String https = member.getHttpsAddress();
-        return new Endpoint(
-                member.getNode(),
-                NodeYaml.host(grpc),
-                https.isEmpty() ? 0 : Integer.parseInt(NodeYaml.port(https)),
-                Integer.parseInt(NodeYaml.port(grpc)));
     }
 
     Endpoint endpoint() {

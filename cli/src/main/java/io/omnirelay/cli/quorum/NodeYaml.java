@@ -23,20 +23,11 @@ record NodeYaml(String quorumId, String quorumName, NodeSpec node, List<String> 
                 Locale.ROOT,
                 "{node: %s, host: %s, https-port: %s, grpc-port: %s, raft-port: %s, node-port: %s}",
                 Json.quote(member.getNode()),
-                Json.quote(host(member.getRaftAddress())),
-                port(member.getHttpsAddress()),
-                port(member.getGrpcAddress()),
-                port(member.getRaftAddress()),
-                port(member.getNodeAddress()));
-    }
-
-    static String host(String address) {
-        String host = address.substring(0, address.lastIndexOf(':'));
-        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
-    }
-
-    static String port(String address) {
-        return address.substring(address.lastIndexOf(':') + 1);
+                Json.quote(Addresses.host(member.getRaftAddress())),
+                Addresses.port(member.getHttpsAddress()),
+                Addresses.port(member.getGrpcAddress()),
+                Addresses.port(member.getRaftAddress()),
+                Addresses.port(member.getNodeAddress()));
     }
 
     static String ports(NodeSpec node) {

@@ -23,7 +23,7 @@ final class ScriptedRestart implements RollingRestart.Means {
     public void restart(QuorumMember member, Duration limit) {
         String node = member.getNode();
         Map<String, String> variables =
-                Map.of("OMNIRELAY_NODE", node, "OMNIRELAY_HOST", NodeYaml.host(member.getRaftAddress()));
+                Map.of("OMNIRELAY_NODE", node, "OMNIRELAY_HOST", Addresses.host(member.getRaftAddress()));
         try {
             String failure = script.run(Map.of(node, variables)).get(node);
             if (failure != null) {

@@ -102,7 +102,7 @@ final class StatusView {
         view.nodes().stream()
                 .filter(seen -> !seen.named())
                 .flatMap(seen -> view.member(seen.node()).stream())
-                .map(NodeSpec::endpointOf)
+                .map(Addresses::endpointOf)
                 .forEach(endpoint -> out.println(clientYaml + " does not name " + endpoint.node() + " yet: {node: "
                         + endpoint.node() + ", host: " + endpoint.host() + ", httpsPort: " + endpoint.httpsPort()
                         + ", grpcPort: " + endpoint.grpcPort() + "}"));

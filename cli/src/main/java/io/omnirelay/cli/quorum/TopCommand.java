@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.omnirelay.cli.mesh.GlobalOptions;
 import io.omnirelay.cli.mesh.IgnoredOptions;
 import io.omnirelay.cli.mesh.Interrupt;
+import io.omnirelay.cli.mesh.OptionValues;
 import io.omnirelay.cli.mesh.Session;
 import io.omnirelay.cli.output.Screen;
 import io.omnirelay.cli.output.Streams;
@@ -44,7 +45,7 @@ public final class TopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        Duration pause = GlobalOptions.duration("--every", every);
+        Duration pause = OptionValues.duration("--every", every);
         QuorumCommand quorum = new QuorumCommand(streams);
         quorum.global = global;
         try (Session session = quorum.session();
