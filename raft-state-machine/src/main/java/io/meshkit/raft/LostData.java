@@ -11,11 +11,6 @@ import java.util.Optional;
  * quorum; then it starts empty, catches up without a vote, and is added again. It keeps its id.
  */
 public final class LostData {
-    /** The advice for a member whose data are damaged or lost. */
-    public static final String REMEDY =
-            "restore the whole data directory, or empty it; then start the node while the others"
-                    + " serve: without its data it comes back by itself, with theirs";
-
     private LostData() {}
 
     /**

@@ -1,7 +1,6 @@
 package io.meshkit.raft;
 
 import io.meshkit.domain.LogPosition;
-import io.meshkit.raft.ratis.QuorumReplica;
 import java.util.Map;
 
 /**
@@ -10,16 +9,6 @@ import java.util.Map;
  * <p>No caller's code runs on Ratis's threads or the apply thread: futures complete on virtual threads.
  */
 public interface RatisReplica extends Replica {
-    /**
-     * Starts the member: formats its directory on the first start, otherwise recovers from it.
-     *
-     * @return a running member, which may not know a leader yet
-     * @throws StartupException if the directory, the port or the certificates are not usable; the data is unchanged
-     */
-    static RatisReplica start(ReplicaConfig config, ReplicaParts parts) throws StartupException {
-        return QuorumReplica.start(config, parts);
-    }
-
     /** {@link io.meshkit.storage.OrderedStore#compactionBytes()} of the live store. */
     long compactionBytes();
 

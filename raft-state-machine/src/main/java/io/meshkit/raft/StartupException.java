@@ -4,6 +4,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The replica cannot start on this data or configuration; nothing was changed. The message says what to do. */
 public final class StartupException extends Exception {
+    /** The advice for a member whose data are damaged or lost. */
+    public static final String LOST_DATA_HINT =
+            "restore the whole data directory, or empty it; then start the node while the others"
+                    + " serve: without its data it comes back by itself, with theirs";
+
     private static final long serialVersionUID = 1L;
 
     private final String reason;

@@ -42,6 +42,8 @@ record NodeAnswers(
         LeaderProposals proposals,
         Bootstrapping bootstrapping,
         SecureRandom random) {
+    /** How long a leader tries to hand over its leadership. */
+    static final long HAND_OVER_MS = 8_000;
 
     /** @param trouble what is wrong with this member, as text for people */
     static NodeAnswers over(

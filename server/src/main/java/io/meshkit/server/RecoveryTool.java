@@ -11,7 +11,6 @@ import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.records.RecordKinds;
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.identity.DataDirectory;
@@ -75,7 +74,9 @@ public final class RecoveryTool {
         } catch (RegistryException e) {
             return RecoveryReport.newBuilder().setError(e.detail()).build();
         } catch (StartupException e) {
-            return failed(e.reason(), e.hint().equals(LostData.REMEDY) ? "recover from another source" : e.hint());
+            return failed(
+                    e.reason(),
+                    e.hint().equals(StartupException.LOST_DATA_HINT) ? "recover from another source" : e.hint());
         } catch (IOException | StorageException e) {
             return failed(
                     "the recovery has failed: " + e,

@@ -5,6 +5,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.StartupException;
+import io.meshkit.raft.ratis.QuorumReplica;
 import io.meshkit.server.bootstrap.MemberRenewal;
 import io.meshkit.server.bootstrap.RenewalAnswers;
 import io.meshkit.server.clock.NodeClock;
@@ -37,8 +38,6 @@ import org.slf4j.LoggerFactory;
  */
 final class RegistryNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryNode.class);
-
-    static final long HAND_OVER_MS = 8_000;
 
     private final Closing closing;
     private final NodeAnswers answers;
@@ -139,7 +138,7 @@ final class RegistryNode implements AutoCloseable {
         return node.closing()
                 .add(
                         "replica",
-                        RatisReplica.start(
+                        QuorumReplica.start(
                                 replicaConfig,
                                 new ReplicaParts(
                                         node.tracing().around(RegistryState.replicated()),
@@ -221,7 +220,7 @@ final class RegistryNode implements AutoCloseable {
     private static void handOver(NodeAnswers answers) {
         if (answers.replica().isLeader()
                 && answers.replica().membership().voters().size() > 1) {
-            answers.leadership().handOver(Deadline.inMs(HAND_OVER_MS));
+            answers.leadership().handOver(Deadline.inMs(NodeAnswers.HAND_OVER_MS));
         }
     }
 

@@ -46,7 +46,7 @@ record SelfChecks(NodeContext node, ClientState clients, NodeAnswers answers, St
 
     private boolean handOver() {
         boolean led = answers.replica().isLeader();
-        answers.leadership().handOver(Deadline.inMs(RegistryNode.HAND_OVER_MS));
+        answers.leadership().handOver(Deadline.inMs(NodeAnswers.HAND_OVER_MS));
         return led && !answers.replica().isLeader();
     }
 }

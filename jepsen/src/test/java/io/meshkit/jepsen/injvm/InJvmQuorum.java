@@ -15,6 +15,7 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.ReplicatedRegistry;
 import io.meshkit.raft.SnapshotPolicy;
+import io.meshkit.raft.ratis.QuorumReplica;
 import io.meshkit.storage.rocksdb.RocksDbStore;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
@@ -90,7 +91,7 @@ final class InJvmQuorum implements AutoCloseable {
                 .withSnapshots(snapshots);
         running.put(
                 node,
-                RatisReplica.start(
+                QuorumReplica.start(
                         config,
                         new ReplicaParts(
                                 new ReplicatedRegistry(new RegistryStateMachine()),

@@ -2,7 +2,6 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.Incarnations;
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
@@ -30,7 +29,7 @@ import org.apache.ratis.util.SizeInBytes;
  *
  * <p>Formatting goes in phases, so that a crash in between is not mistaken for a loss of data: identity FORMATTING,
  * Ratis's directory, identity READY. Ratis is started only when READY is durable, and then always recovers. So a READY
- * identity without Ratis's directory means that the member's vote and log were lost ({@link LostData}).
+ * identity without Ratis's directory means that the member's vote and log were lost ({@code LostData}).
  */
 public final class DataDirectory implements AutoCloseable {
     private static final String LOCK_FILE = "lock";
@@ -122,14 +121,15 @@ public final class DataDirectory implements AutoCloseable {
         Optional<Identity> found = Identity.read(directory);
         if (found.isEmpty() && !isEmpty(config)) {
             throw new StartupException(
-                    directory + " holds a replica's data but no file '" + Identity.FILE + "'", LostData.REMEDY);
+                    directory + " holds a replica's data but no file '" + Identity.FILE + "'",
+                    StartupException.LOST_DATA_HINT);
         }
         Optional<String> loss = loss(config);
         if (loss.isPresent()) {
             throw new StartupException(
                     loss.get() + ", and " + config.self()
                             + " is not new: it does not know any more what it has voted and" + " acknowledged",
-                    LostData.REMEDY);
+                    StartupException.LOST_DATA_HINT);
         }
         if (found.isEmpty() || found.get().phase() == Identity.Phase.FORMATTING) {
             // Otherwise the first start was interrupted before this member had voted or acknowledged anything.
@@ -140,7 +140,7 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    /** As {@link LostData#why}. */
+    /** As {@code LostData.why}. */
     public static Optional<String> loss(ReplicaConfig config) throws StartupException, IOException {
         Path directory = config.directory();
         Optional<Identity> found = Identity.read(directory);
@@ -160,12 +160,12 @@ public final class DataDirectory implements AutoCloseable {
         };
     }
 
-    /** As {@link LostData#isNew}. */
+    /** As {@code LostData.isNew}. */
     public static boolean isNew(ReplicaConfig config) {
         return !Files.exists(config.directory().resolve(Identity.FILE));
     }
 
-    /** As {@link LostData#beginAnew}. */
+    /** As {@code LostData.beginAnew}. */
     public static void beginAnew(ReplicaConfig config, long absentSince) throws StartupException, IOException {
         try (FileChannel lock = lock(config.directory())) {
             new Identity(config.clusterId(), config.self(), Identity.Phase.LOST).write(config.directory());

@@ -1,6 +1,5 @@
 package io.meshkit.raft.identity;
 
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
@@ -73,7 +72,7 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
                     Phase.valueOf(fields.getOrDefault("phase", "").toUpperCase(Locale.ROOT)),
                     Integer.parseInt(format)));
         } catch (IllegalArgumentException e) {
-            throw new StartupException(file + " is damaged", LostData.REMEDY, e);
+            throw new StartupException(file + " is damaged", StartupException.LOST_DATA_HINT, e);
         }
     }
 

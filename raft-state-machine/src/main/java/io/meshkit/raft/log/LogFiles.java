@@ -1,7 +1,6 @@
 package io.meshkit.raft.log;
 
 import io.meshkit.domain.LogPosition;
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -93,7 +92,7 @@ public final class LogFiles {
             throw new StartupException(
                     "the Raft log begins at index " + first + ", but the store in " + store + " ends at "
                             + applied.index() + ": entries are missing",
-                    LostData.REMEDY);
+                    StartupException.LOST_DATA_HINT);
         }
         if (last < applied.index()) {
             removeAll("it ends at index " + last);
@@ -148,7 +147,7 @@ public final class LogFiles {
                 throw new StartupException(
                         "the Raft log's file " + file.path() + " ends at index " + last
                                 + ", but the next one begins at " + next,
-                        LostData.REMEDY);
+                        StartupException.LOST_DATA_HINT);
             }
         }
     }
@@ -194,7 +193,7 @@ public final class LogFiles {
                     "the Raft log's file " + file.path() + " is damaged at byte " + entries.end() + ": entry "
                             + (whole + 1) + " is not whole, but it was followed by others, up to entry " + end
                             + ", so it may have been acknowledged",
-                    LostData.REMEDY);
+                    StartupException.LOST_DATA_HINT);
         }
     }
 

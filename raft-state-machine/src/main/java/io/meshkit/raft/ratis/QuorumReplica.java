@@ -158,7 +158,12 @@ public final class QuorumReplica implements RatisReplica {
         }
     }
 
-    /** As {@link RatisReplica#start}. */
+    /**
+     * Starts the member: formats its directory on the first start, otherwise recovers from it.
+     *
+     * @return a running member, which may not know a leader yet
+     * @throws StartupException if the directory, the port or the certificates are not usable; the data is unchanged
+     */
     public static QuorumReplica start(ReplicaConfig config, ReplicaParts parts) throws StartupException {
         return start(config, parts, DurableFiles::sync, PortProbe.tcp(PROBE_TIMEOUT_MS));
     }

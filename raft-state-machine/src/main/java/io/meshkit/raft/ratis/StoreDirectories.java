@@ -1,6 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.raft.LostData;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -48,7 +47,8 @@ final class StoreDirectories {
             String missing = named
                     ? "the one that " + LIVE + " names: " + live.getFileName()
                     : "a file " + LIVE + " that says which one counts";
-            throw new StartupException(directory + " holds stores, but not " + missing, LostData.REMEDY);
+            throw new StartupException(
+                    directory + " holds stores, but not " + missing, StartupException.LOST_DATA_HINT);
         }
         if (!named) {
             DurableFiles.replace(pointer, name(1));

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.ShardOwner;
 import io.meshkit.v1.ErrorDetail.Applied;
 import java.time.Duration;
 import java.util.concurrent.CompletionException;
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * same request id, the registry repeats its answer.
  */
 public final class IdempotentRetry {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShardSlots.LOGGER);
 
     private static final int FAILURES_TO_TELL = 3;
 

@@ -1,6 +1,5 @@
 package io.meshkit.client.internal.shards;
 
-import io.meshkit.client.ShardOwner;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardHolder;
 import java.util.Objects;
@@ -12,7 +11,7 @@ import org.slf4j.LoggerFactory;
 
 /** What a worker knows of one shard. Only steps use it. */
 final class ShardSlot {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShardSlots.LOGGER);
     private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_MIN_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final int DOUBLINGS_MAX = 6;

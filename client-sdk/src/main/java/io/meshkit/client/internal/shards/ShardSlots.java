@@ -1,7 +1,6 @@
 package io.meshkit.client.internal.shards;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.ShardOwner;
 import io.meshkit.client.internal.shards.ShardSlot.Phase;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardClaimOutcome;
@@ -29,7 +28,10 @@ import org.slf4j.LoggerFactory;
  * </pre>
  */
 public final class ShardSlots {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
+    /** Applications configure the log of this package under the name of its public class. */
+    static final String LOGGER = "io.meshkit.client.ShardOwner";
+
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final OwnerContext context;

@@ -5,7 +5,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.client.LeaseHandle;
-import io.meshkit.client.ShardOwner;
 import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
@@ -30,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * worker stops first; then this asks whether the lease is alive, and goes on with it, or registers anew. Only steps use it.
  */
 public final class WorkerLease {
-    private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
+    private static final Logger LOG = LoggerFactory.getLogger(ShardSlots.LOGGER);
     private static final long TOLD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int FIRST_ASKED = 9;
