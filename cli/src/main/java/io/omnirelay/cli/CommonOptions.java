@@ -1,8 +1,8 @@
 package io.omnirelay.cli;
 
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.mesh.GlobalOptions;
-import io.omnirelay.cli.mesh.IgnoredOptions;
+import io.omnirelay.cli.common.GlobalOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.output.Streams;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /** The order of a command's help: its own options, the commands below it, and last the options that all commands have. */
-final class HelpText {
+public final class HelpText {
     private static final String COMMON = "commonOptions";
 
     private HelpText() {}
@@ -37,7 +37,7 @@ final class HelpText {
     }
 
     /** Removes options for good: the command line prints its help last, and parses nothing after that. */
-    static void dropUnused(CommandSpec spec) {
+    public static void dropUnused(CommandSpec spec) {
         for (String option : CommonOptions.unusedBy(spec)) {
             OptionSpec found = spec.findOption(option);
             if (found != null) {

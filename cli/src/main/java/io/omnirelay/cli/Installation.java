@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.omnirelay.cli.startup.AotCache;
+import io.omnirelay.cli.startup.AotSources;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

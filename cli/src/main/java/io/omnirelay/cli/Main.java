@@ -14,6 +14,7 @@ import io.omnirelay.cli.quorum.DoctorCommand;
 import io.omnirelay.cli.quorum.QuorumCommand;
 import io.omnirelay.cli.quorum.TopCommand;
 import io.omnirelay.cli.server.ServerCommand;
+import io.omnirelay.cli.startup.HeadStart;
 import io.omnirelay.transport.client.LastConnection;
 import io.omnirelay.transport.json.Suggestions;
 import java.io.FileDescriptor;
@@ -137,7 +138,7 @@ public final class Main {
         return run(args, streams, HeadStart.none());
     }
 
-    static int run(String[] args, Streams streams, HeadStart headStart) {
+    public static int run(String[] args, Streams streams, HeadStart headStart) {
         List<String> given = Arrays.asList(args);
         for (Program program : Program.ALL) {
             if (!given.isEmpty() && given.get(0).equals(program.name()) && !isOurs(given)) {
@@ -173,7 +174,7 @@ public final class Main {
     }
 
     /** All commands in full. */
-    static CommandLine wholeCommandLine(Streams streams) {
+    public static CommandLine wholeCommandLine(Streams streams) {
         return commandLine(CommandTree.whole(factory(streams), CHILDREN), streams);
     }
 

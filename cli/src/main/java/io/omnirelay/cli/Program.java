@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * @param mainClass       known by name only: nothing here is compiled against it
  * @param optionsVariable environment variable with its JVM flags
  */
-record Program(String name, String description, String mainClass, String optionsVariable) {
+public record Program(String name, String description, String mainClass, String optionsVariable) {
     private static final long GRACE_SECONDS = 30;
 
     /** These start their nodes themselves, and read {@link #SERVER_CACHE}. */
@@ -25,7 +25,7 @@ record Program(String name, String description, String mainClass, String options
 
     private static final String SERVER_CACHE = "-Domnirelay.server.cache=";
 
-    static final List<Program> ALL = List.of(
+    public static final List<Program> ALL = List.of(
             new Program(
                     "server",
                     "Runs one node of the registry in the foreground: server run --config FILE.",

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigSources;
+import io.meshkit.server.lifecycle.ServerHook;
+import io.meshkit.server.lifecycle.StartSequence;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Loaded;
 import io.meshkit.server.reload.Reloader;

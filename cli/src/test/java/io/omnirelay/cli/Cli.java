@@ -33,13 +33,13 @@ public final class Cli {
         environment.put("OMNIRELAY_SERVER_JAVA_OPTS", NODE_OPTIONS);
     }
 
-    Cli with(String variable, String value) {
+    public Cli with(String variable, String value) {
         environment.put(variable, value);
         return this;
     }
 
     /** As if a person sat there and typed this. */
-    Cli typing(String text) {
+    public Cli typing(String text) {
         input = text.getBytes(StandardCharsets.UTF_8);
         terminal = true;
         return this;
@@ -65,7 +65,7 @@ public final class Cli {
     }
 
     /** As {@link #run}, with the output going where a test says. */
-    Result runInto(OutputStream out, String... args) {
+    public Result runInto(OutputStream out, String... args) {
         ByteArrayOutputStream err = new ByteArrayOutputStream();
         Streams streams = new Streams(
                 new ByteArrayInputStream(input),

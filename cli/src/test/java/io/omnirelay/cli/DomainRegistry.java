@@ -25,7 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A registry of one node without a disk: the verbs are decided by the real state machine. */
-final class DomainRegistry implements AutoCloseable {
+public final class DomainRegistry implements AutoCloseable {
     private static final Caller ADMINISTRATOR =
             new Caller("ops", Credential.newBuilder().setMethod("test").build());
 
@@ -36,7 +36,7 @@ final class DomainRegistry implements AutoCloseable {
     private int level = 1;
 
     /** @param directory for its certificates, and as the state directory of its {@link #cli} */
-    DomainRegistry(Path directory) throws IOException {
+    public DomainRegistry(Path directory) throws IOException {
         server = new FakeRegistry(Files.createDirectories(directory)).otherwise(this::answer);
         CommandOutcome seeded = apply(identified(Commands.ofSystem(
                 SeedAccessRequest.newBuilder()
@@ -51,7 +51,7 @@ final class DomainRegistry implements AutoCloseable {
     }
 
     /** Finishes its upgrade: from now on everything can be asked of it. */
-    DomainRegistry upgraded() {
+    public DomainRegistry upgraded() {
         CommandOutcome raised = apply(identified(Commands.ofSystem(
                 RaiseFeatureLevelRequest.newBuilder()
                         .setLevel(FeatureLevel.NEWEST)
@@ -64,16 +64,16 @@ final class DomainRegistry implements AutoCloseable {
         return this;
     }
 
-    FakeRegistry server() {
+    public FakeRegistry server() {
         return server;
     }
 
-    Cli cli(Path directory) {
+    public Cli cli(Path directory) {
         return new Cli(directory).with("OMNIRELAY_CONTEXT", server.context().toString());
     }
 
     /** Makes a change as its administrator. */
-    synchronized Message answer(Message request) {
+    public synchronized Message answer(Message request) {
         if (request instanceof GetQuorumStatusRequest) {
             return GetQuorumStatusResponse.newBuilder().setFeatureLevel(level).build();
         }

@@ -59,7 +59,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A gRPC server with TLS that takes every verb of the contract: answers as told, else with an empty message. */
-final class FakeRegistry implements AutoCloseable {
+public final class FakeRegistry implements AutoCloseable {
     static final List<ServiceDescriptor> SERVICES = List.of(
             PeerServiceGrpc.getServiceDescriptor(),
             ClusterServiceGrpc.getServiceDescriptor(),
@@ -87,7 +87,7 @@ final class FakeRegistry implements AutoCloseable {
             WatchServiceGrpc.getServiceDescriptor());
 
     /** A call as it arrived. */
-    record Call(String method, Message request) {}
+    public record Call(String method, Message request) {}
 
     private final Map<String, Function<Message, Message>> answers = new ConcurrentHashMap<>();
     private volatile Function<Message, Message> others = request -> null;
@@ -96,7 +96,7 @@ final class FakeRegistry implements AutoCloseable {
     private final Server server;
     private final Path context;
 
-    FakeRegistry(Path directory) throws IOException {
+    public FakeRegistry(Path directory) throws IOException {
         answers.put("ListRegions", request -> null);
         CertificateAuthority authority = CertificateAuthority.create("test ca", Duration.ofHours(1));
         Credential credential = authority.issue(
@@ -167,7 +167,7 @@ final class FakeRegistry implements AutoCloseable {
     }
 
     /** Answers a verb; the answer may throw RegistryException. */
-    FakeRegistry on(String method, Function<Message, Message> answer) {
+    public FakeRegistry on(String method, Function<Message, Message> answer) {
         answers.put(method, answer);
         return this;
     }
@@ -179,19 +179,19 @@ final class FakeRegistry implements AutoCloseable {
     }
 
     /** What the next call of a streaming verb is answered with; further calls are forbidden. */
-    FakeRegistry onStream(String method, Consumer<StreamObserver<Message>> script) {
+    public FakeRegistry onStream(String method, Consumer<StreamObserver<Message>> script) {
         streams.computeIfAbsent(method, name -> new ConcurrentLinkedQueue<>()).add(script);
         return this;
     }
 
     /** Without ListRegions, which the client also asks by itself, at times of its own. */
-    List<Call> calls() {
+    public List<Call> calls() {
         return calls.stream()
                 .filter(call -> !call.method().equals("ListRegions"))
                 .toList();
     }
 
-    List<Message> requests(String method) {
+    public List<Message> requests(String method) {
         return calls.stream()
                 .filter(call -> call.method().equals(method))
                 .map(Call::request)
@@ -199,7 +199,7 @@ final class FakeRegistry implements AutoCloseable {
     }
 
     /** The client.yaml to reach it with. */
-    Path context() {
+    public Path context() {
         return context;
     }
 

@@ -10,10 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Expected output in files; {@code -Dgolden.update=true} writes them anew, for review. */
-final class Goldens {
+public final class Goldens {
     private Goldens() {}
 
-    static void check(String name, String actual) {
+    public static void check(String name, String actual) {
         try {
             if (Boolean.getBoolean("golden.update")) {
                 Files.writeString(Path.of("src/test/resources/golden", name), actual);

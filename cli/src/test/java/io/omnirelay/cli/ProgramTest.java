@@ -3,6 +3,7 @@ package io.omnirelay.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.jepsen.cluster.Distribution;
+import io.omnirelay.cli.startup.AotCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

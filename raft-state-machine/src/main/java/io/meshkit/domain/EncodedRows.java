@@ -8,7 +8,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.UnknownFieldSet;
 import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
-import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.storage.StorageException;
 import io.meshkit.v1.RecordMeta;
 import java.io.IOException;

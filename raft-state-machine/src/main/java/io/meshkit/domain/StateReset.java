@@ -1,9 +1,9 @@
 package io.meshkit.domain;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.domain.kernel.RowKeys;
 import io.meshkit.domain.kernel.StateRows;
-import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;

@@ -4,14 +4,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Deadlines on the monotonic clock. */
-final class Deadlines {
+public final class Deadlines {
     /** Longer deadlines are capped here, so that sums do not overflow. */
     private static final long MS_MAX = TimeUnit.DAYS.toMillis(365);
 
     private Deadlines() {}
 
     /** The clock's value at the deadline. */
-    static long after(LongSupplier nanoTime, long deadlineMs) {
+    public static long after(LongSupplier nanoTime, long deadlineMs) {
         return nanoTime.getAsLong() + TimeUnit.MILLISECONDS.toNanos(Math.min(deadlineMs, MS_MAX));
     }
 }

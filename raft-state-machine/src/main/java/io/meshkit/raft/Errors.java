@@ -24,7 +24,7 @@ public final class Errors {
     }
 
     /** The term could not be confirmed; nothing was appended. */
-    static RegistryException noQuorum(String why) {
+    public static RegistryException noQuorum(String why) {
         return new RegistryException(
                 RegistryException.detail(ErrorCode.NO_QUORUM, why, "check that a majority of the members is reachable")
                         .setRetryDelay(RegistryException.millis(LEADER_RETRY_DELAY_MS))
@@ -42,19 +42,19 @@ public final class Errors {
         return new RegistryException(detail.build(), cause);
     }
 
-    static RegistryException overloaded(String why) {
+    public static RegistryException overloaded(String why) {
         return new RegistryException(RegistryException.detail(
                         ErrorCode.OVERLOADED, why, "try again after the delay, with fewer calls at a time")
                 .setRetryDelay(RegistryException.millis(OVERLOAD_RETRY_DELAY_MS))
                 .build());
     }
 
-    static RegistryException limitExceeded(String why, String hint) {
+    public static RegistryException limitExceeded(String why, String hint) {
         return RegistryException.of(ErrorCode.LIMIT_EXCEEDED, why, hint);
     }
 
     /** The deadline passed before anything was appended, or during a read. */
-    static RegistryException deadlineNotApplied(String why) {
+    public static RegistryException deadlineNotApplied(String why) {
         return new RegistryException(
                 RegistryException.detail(ErrorCode.DEADLINE_EXCEEDED, why, "try again with a longer deadline")
                         .setApplied(ErrorDetail.Applied.APPLIED_NO)
@@ -62,7 +62,7 @@ public final class Errors {
     }
 
     /** The deadline passed while the entry was being replicated. */
-    static RegistryException deadlineUnknown() {
+    public static RegistryException deadlineUnknown() {
         return RegistryException.of(
                 ErrorCode.DEADLINE_EXCEEDED,
                 "time ran out while the mutation was being replicated",

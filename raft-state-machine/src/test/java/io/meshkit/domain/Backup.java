@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.query.InitialState;
 import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.domain.records.CredentialHashes;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CredentialHash;
 import io.meshkit.v1.RecoverBegin;
@@ -29,14 +29,14 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** What a backup holds of a registry, and the commands that bring it back, as the command line sends them. */
-record Backup(
+public record Backup(
         String clusterId,
         RegistryCounters counters,
         List<RegistryRecord> records,
         List<CredentialHash> hashes,
         List<AuditEntry> entries) {
 
-    static Backup of(Registry registry, String clusterId) {
+    public static Backup of(Registry registry, String clusterId) {
         List<RegistryRecord> records = new ArrayList<>();
         WatchFilter all = WatchFilter.of(WatchRequest.getDefaultInstance(), new Check());
         InitialState.Piece piece = new InitialState.Piece(List.of(), new byte[0], true);
@@ -56,7 +56,7 @@ record Backup(
                 entries);
     }
 
-    RestoreBegin.Builder begin() {
+    public RestoreBegin.Builder begin() {
         return RestoreBegin.newBuilder()
                 .setClusterId(clusterId)
                 .setRevision(counters.getRevision())
@@ -65,16 +65,16 @@ record Backup(
                 .setReplace(true);
     }
 
-    static RestoreRequest.Builder step() {
+    public static RestoreRequest.Builder step() {
         return RestoreRequest.newBuilder().setRestoreId("restore-1");
     }
 
     /** Restores it, and returns for how long the restore had to wait. */
-    long restore(Registry target) {
+    public long restore(Registry target) {
         return restore(target, begin());
     }
 
-    long restore(Registry target, RestoreBegin.Builder begin) {
+    public long restore(Registry target, RestoreBegin.Builder begin) {
         send(target, step().setBegin(begin));
         send(target, step().setPart(RestorePart.newBuilder().setNumber(1).addAllRecords(records)));
         RestoreRequest.Builder finish =
@@ -87,14 +87,14 @@ record Backup(
         return waitMs;
     }
 
-    static RestoreResponse send(Registry target, RestoreRequest.Builder step) {
+    public static RestoreResponse send(Registry target, RestoreRequest.Builder step) {
         Registry.Answer answer = target.mutate(Registry.ROOT, step.build());
         assertThat(answer.error()).isNull();
         return (RestoreResponse) answer.response();
     }
 
     /** An empty registry into which it has been loaded for a recovery. */
-    Registry load(long nowMs) {
+    public Registry load(long nowMs) {
         Registry registry = new Registry();
         registry.nowMs = nowMs;
         registry.atNewestLevel();
@@ -108,12 +108,12 @@ record Backup(
         return registry;
     }
 
-    RecoverBegin.Builder recovery() {
+    public RecoverBegin.Builder recovery() {
         return RecoverBegin.newBuilder().setCounters(counters);
     }
 
     /** Takes all steps of a recovery, and returns the answer to the first. */
-    static Registry.Answer recover(Registry registry, RecoverBegin.Builder begin) {
+    public static Registry.Answer recover(Registry registry, RecoverBegin.Builder begin) {
         Registry.Answer begun = recover(registry, RecoverRequest.newBuilder().setBegin(begin));
         ByteString key = ByteString.EMPTY;
         for (boolean more = !begun.isRejected(); more; more = !key.isEmpty()) {

@@ -11,7 +11,7 @@ import com.google.protobuf.ListValue;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.meshkit.domain.kernel.Caller;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.ConfigDocument;

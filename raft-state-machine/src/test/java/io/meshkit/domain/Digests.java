@@ -1,7 +1,7 @@
 package io.meshkit.domain;
 
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

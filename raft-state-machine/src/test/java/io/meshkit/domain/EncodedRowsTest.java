@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.storage.StorageException;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;

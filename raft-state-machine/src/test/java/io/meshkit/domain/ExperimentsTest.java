@@ -3,7 +3,7 @@ package io.meshkit.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Experiment;
 import io.meshkit.v1.ExperimentFault;
 import io.meshkit.v1.ExperimentPlan;

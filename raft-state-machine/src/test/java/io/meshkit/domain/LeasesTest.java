@@ -10,8 +10,8 @@ import static io.meshkit.v1.LeaseStep.Kind.RENEW;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.LeaseRows;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.LeaseRow;

@@ -39,30 +39,30 @@ import io.meshkit.v1.UpsertShardRequest;
 import java.util.List;
 
 /** Well-formed requests, to be changed where a test wants them otherwise. */
-final class Make {
-    static final MutationOptions TICKET = MutationOptions.newBuilder()
+public final class Make {
+    public static final MutationOptions TICKET = MutationOptions.newBuilder()
             .setReason("because")
             .setChangeTicket("CHG-1")
             .build();
 
     private Make() {}
 
-    static RegisterPeerRequest register(String id) {
+    public static RegisterPeerRequest register(String id) {
         return register(Peer.newBuilder().setId(id).build());
     }
 
-    static RegisterPeerRequest register(Peer peer) {
+    public static RegisterPeerRequest register(Peer peer) {
         return RegisterPeerRequest.newBuilder().setPeer(peer).build();
     }
 
-    static UpdatePeerRequest updatePeer(Peer peer, String... paths) {
+    public static UpdatePeerRequest updatePeer(Peer peer, String... paths) {
         return UpdatePeerRequest.newBuilder()
                 .setPeer(peer)
                 .setUpdateMask(mask(paths))
                 .build();
     }
 
-    static RegisterPeerRequest leased(String id, long ttlMs) {
+    public static RegisterPeerRequest leased(String id, long ttlMs) {
         return register(id).toBuilder().setLeaseTtl(Durations.fromMillis(ttlMs)).build();
     }
 
@@ -70,7 +70,7 @@ final class Make {
         return LeavePeerRequest.newBuilder().setId(id).setLeaseId(lease).build();
     }
 
-    static CampaignRequest campaign(String scope, String candidate, boolean queue) {
+    public static CampaignRequest campaign(String scope, String candidate, boolean queue) {
         return CampaignRequest.newBuilder()
                 .setScope(scope)
                 .setCandidateId(candidate)
@@ -91,14 +91,14 @@ final class Make {
         return DeleteLeadershipRequest.newBuilder().setScope(scope).build();
     }
 
-    static SettleLeasesRequest settle(long term, LeaseStep... steps) {
+    public static SettleLeasesRequest settle(long term, LeaseStep... steps) {
         return SettleLeasesRequest.newBuilder()
                 .setTerm(term)
                 .addAllSteps(List.of(steps))
                 .build();
     }
 
-    static LeaseStep step(LeaseStep.Kind kind, long lease, long generation) {
+    public static LeaseStep step(LeaseStep.Kind kind, long lease, long generation) {
         return LeaseStep.newBuilder()
                 .setKind(kind)
                 .setLeaseId(lease)
@@ -107,7 +107,7 @@ final class Make {
                 .build();
     }
 
-    static DeregisterPeerRequest deregister(String id) {
+    public static DeregisterPeerRequest deregister(String id) {
         return DeregisterPeerRequest.newBuilder().setId(id).build();
     }
 
@@ -115,7 +115,7 @@ final class Make {
         return LabelPeerRequest.newBuilder().setId(id).putSet(key, value).build();
     }
 
-    static CordonPeerRequest cordon(String id) {
+    public static CordonPeerRequest cordon(String id) {
         return CordonPeerRequest.newBuilder().setId(id).build();
     }
 
@@ -139,7 +139,7 @@ final class Make {
         return Cluster.newBuilder().setId(id).setRegion("eu").addOwners("team-mesh");
     }
 
-    static CreateClusterRequest create(String id, ClusterState state) {
+    public static CreateClusterRequest create(String id, ClusterState state) {
         return create(descriptor(id).setState(state).build());
     }
 
@@ -162,7 +162,7 @@ final class Make {
         return updateCluster(Cluster.newBuilder().setId(id).setState(state).build(), "state");
     }
 
-    static PromoteClusterRequest promote(String id) {
+    public static PromoteClusterRequest promote(String id) {
         return PromoteClusterRequest.newBuilder().setOptions(TICKET).setId(id).build();
     }
 
@@ -174,7 +174,7 @@ final class Make {
         return DeleteClusterRequest.newBuilder().setOptions(TICKET).setId(id).build();
     }
 
-    static UpsertShardRequest shard(String namespace, String id, String owner) {
+    public static UpsertShardRequest shard(String namespace, String id, String owner) {
         return upsert(Shard.newBuilder()
                 .setNamespace(namespace)
                 .setShardId(id)
@@ -182,11 +182,11 @@ final class Make {
                 .build());
     }
 
-    static UpsertShardRequest upsert(Shard shard) {
+    public static UpsertShardRequest upsert(Shard shard) {
         return UpsertShardRequest.newBuilder().setShard(shard).build();
     }
 
-    static AssignShardRequest assign(String namespace, String id, String owner) {
+    public static AssignShardRequest assign(String namespace, String id, String owner) {
         return AssignShardRequest.newBuilder()
                 .setNamespace(namespace)
                 .setShardId(id)
@@ -194,7 +194,7 @@ final class Make {
                 .build();
     }
 
-    static SetShardStatusRequest shardStatus(String namespace, String id, ShardStatus status) {
+    public static SetShardStatusRequest shardStatus(String namespace, String id, ShardStatus status) {
         return SetShardStatusRequest.newBuilder()
                 .setNamespace(namespace)
                 .setShardId(id)
@@ -202,21 +202,21 @@ final class Make {
                 .build();
     }
 
-    static DeleteShardRequest deleteShard(String namespace, String id) {
+    public static DeleteShardRequest deleteShard(String namespace, String id) {
         return DeleteShardRequest.newBuilder()
                 .setNamespace(namespace)
                 .setShardId(id)
                 .build();
     }
 
-    static PatchConfigRequest patch(String name, String json) {
+    public static PatchConfigRequest patch(String name, String json) {
         return PatchConfigRequest.newBuilder()
                 .setName(name)
                 .setPatch(json(json))
                 .build();
     }
 
-    static DeleteConfigRequest deleteConfig(String name) {
+    public static DeleteConfigRequest deleteConfig(String name) {
         return DeleteConfigRequest.newBuilder().setName(name).build();
     }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.query.InitialState;
@@ -13,6 +12,7 @@ import io.meshkit.domain.replication.BackfillDiff;
 import io.meshkit.domain.replication.CopyHandlers;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.replication.RegionSteps;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.AuditEntry;
@@ -46,22 +46,22 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** The state machines of several regions; a test plays their leaders and the links between them, step by step. */
-final class Mesh {
-    final TreeMap<String, Registry> regions = new TreeMap<>();
+public final class Mesh {
+    public final TreeMap<String, Registry> regions = new TreeMap<>();
     /** Regions that hear no other, and are not heard. */
-    final TreeSet<String> away = new TreeSet<>();
+    public final TreeSet<String> away = new TreeSet<>();
     /** The sequence of each region's last backfill. */
-    final TreeMap<String, Long> backfilledTo = new TreeMap<>();
+    public final TreeMap<String, Long> backfilledTo = new TreeMap<>();
 
     private int requests;
 
     /** The first is the primary, the others follow it. */
-    Mesh(ReplicationScope scope, String... names) {
+    public Mesh(ReplicationScope scope, String... names) {
         this(scope, Mesh::quorum, names);
     }
 
     /** @param quorums gives the registry of each region */
-    Mesh(ReplicationScope scope, Function<String, Registry> quorums, String... names) {
+    public Mesh(ReplicationScope scope, Function<String, Registry> quorums, String... names) {
         for (String name : names) {
             regions.put(name, quorums.apply(name));
         }
@@ -72,7 +72,7 @@ final class Mesh {
         settle();
     }
 
-    static Registry quorum(String name) {
+    public static Registry quorum(String name) {
         Registry registry = new Registry().atNewestLevel();
         registry.apply(system(InstallQuorumKeyRequest.newBuilder()
                 .setKey(ByteString.copyFrom(new byte[32]))
@@ -82,7 +82,7 @@ final class Mesh {
         return registry;
     }
 
-    static Region region(String name) {
+    public static Region region(String name) {
         return Region.newBuilder()
                 .setName(name)
                 .setQuorumId("q-" + name)
@@ -94,12 +94,12 @@ final class Mesh {
                 .build();
     }
 
-    static StartReplicationRequest.Builder start(String name) {
+    public static StartReplicationRequest.Builder start(String name) {
         return StartReplicationRequest.newBuilder().setRegion(region(name));
     }
 
     /** Adds the region at the primary; returns what makes it follow. */
-    FollowPrimaryRequest.Builder add(String primary, String name) {
+    public FollowPrimaryRequest.Builder add(String primary, String name) {
         Replication record = accept(
                         primary,
                         AddRegionRequest.newBuilder().setRegion(region(name)).build())
@@ -107,12 +107,12 @@ final class Mesh {
         return FollowPrimaryRequest.newBuilder().setReplication(record);
     }
 
-    static Command system(Message request) {
+    public static Command system(Message request) {
         return Commands.ofSystem(request, "meshkit:replication");
     }
 
     /** Request ids are unique in the mesh, as those of real clients are. */
-    Registry.Answer mutate(String region, Message request) {
+    public Registry.Answer mutate(String region, Message request) {
         Message identified = Commands.options(request).getRequestId().isEmpty()
                 ? Registry.with(request, options -> options.setRequestId("m-" + ++requests))
                 : request;
@@ -121,7 +121,7 @@ final class Mesh {
                 : regions.get(region).mutate(Registry.ROOT, identified);
     }
 
-    Registry.Answer accept(String region, Message request) {
+    public Registry.Answer accept(String region, Message request) {
         return accepted(mutate(region, request));
     }
 
@@ -130,18 +130,18 @@ final class Mesh {
         return answer;
     }
 
-    PromoteRegionRequest.Builder promotion(String at, String target) {
+    public PromoteRegionRequest.Builder promotion(String at, String target) {
         return PromoteRegionRequest.newBuilder()
                 .setOptions(Make.TICKET)
                 .setRegion(target)
                 .addAllObserved(seenBy(at));
     }
 
-    Registry.Answer force(String region) {
+    public Registry.Answer force(String region) {
         return mutate(region, promotion(region, region).setForce(true).build());
     }
 
-    Registry.Answer rejoin(String region) {
+    public Registry.Answer rejoin(String region) {
         return mutate(
                 region,
                 RejoinRegionRequest.newBuilder()
@@ -149,11 +149,11 @@ final class Mesh {
                         .build());
     }
 
-    RegionState state(String region) {
+    public RegionState state(String region) {
         return RegionStates.of(store(region)).build();
     }
 
-    StoreView store(String region) {
+    public StoreView store(String region) {
         return regions.get(region).store;
     }
 
@@ -171,7 +171,7 @@ final class Mesh {
     }
 
     /** One step of the region's leader: a decision, one revision, or a backfill. False if it has nothing to do. */
-    boolean step(String region) {
+    public boolean step(String region) {
         Registry registry = regions.get(region);
         RegionState own = state(region);
         List<RegionStatus> others = seenBy(region);
@@ -197,14 +197,14 @@ final class Mesh {
         return true;
     }
 
-    void settle() {
+    public void settle() {
         for (int round = 0; regions.keySet().stream().filter(this::step).count() > 0; round++) {
             assertThat(round).as("rounds until nothing is left to do").isLessThan(1_000);
         }
     }
 
     /** The revision as another region would apply it. */
-    Command change(String source, long revision) {
+    public Command change(String source, long revision) {
         AuditEntry entry = Journal.get(store(source), revision);
         WatchChange.Builder change = WatchChange.newBuilder()
                 .setActor(entry.getActor())
@@ -238,7 +238,7 @@ final class Mesh {
     }
 
     /** Those that are replicated. */
-    List<RegistryRecord> records(String region) {
+    public List<RegistryRecord> records(String region) {
         List<RegistryRecord> all = new ArrayList<>();
         InitialState.Piece piece = new InitialState.Piece(List.of(), new byte[0], true);
         while (piece.more()) {
@@ -248,13 +248,13 @@ final class Mesh {
         return all;
     }
 
-    List<AuditEntry> lost(String region) {
+    public List<AuditEntry> lost(String region) {
         return regions.get(region)
                 .query(ListLostChangesRequest.getDefaultInstance(), ListLostChangesResponse.class)
                 .getEntriesList();
     }
 
-    void compact(String region) {
+    public void compact(String region) {
         accepted(regions.get(region)
                 .apply(system(CompactJournalRequest.newBuilder()
                         .setKeepFromRevision(Long.MAX_VALUE)

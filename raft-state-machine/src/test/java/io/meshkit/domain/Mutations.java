@@ -17,7 +17,7 @@ import net.jqwik.api.RandomDistribution;
 import net.jqwik.api.Tuple;
 
 /** Well-formed mutations over few names, so that they meet. */
-final class Mutations {
+public final class Mutations {
     private static final Arbitrary<String> PEERS = Arbitraries.of("a", "b", "c");
     private static final Arbitrary<String> CLUSTERS = Arbitraries.of("eu", "us");
     private static final Arbitrary<String> SHARDS = Arbitraries.of("s", "t");
@@ -27,11 +27,11 @@ final class Mutations {
 
     private Mutations() {}
 
-    static Arbitrary<List<Message>> lists(int sizeMax) {
+    public static Arbitrary<List<Message>> lists(int sizeMax) {
         return any().list().ofMinSize(1).ofMaxSize(sizeMax).withSizeDistribution(RandomDistribution.uniform());
     }
 
-    static Arbitrary<Message> any() {
+    public static Arbitrary<Message> any() {
         return Arbitraries.frequencyOf(
                 Tuple.of(9, single()),
                 Tuple.of(4, leases()),

@@ -9,7 +9,7 @@ import static io.meshkit.api.ErrorCode.REVISION_MISMATCH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.LabelPeerRequest;
 import io.meshkit.v1.Peer;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.Command;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.NamespaceCounts;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.DeleteQuotaRequest;

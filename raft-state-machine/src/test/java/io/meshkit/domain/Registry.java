@@ -4,9 +4,9 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.Caller;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.v1.AuditEntry;
@@ -25,24 +25,24 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** A registry of one: a store, the state machine above it, and a clock that tests set. */
-final class Registry implements AutoCloseable {
-    static final long START_MS = 1_700_000_000_000L;
+public final class Registry implements AutoCloseable {
+    public static final long START_MS = 1_700_000_000_000L;
 
-    static final Caller ROOT =
+    public static final Caller ROOT =
             new Caller("root", Credential.newBuilder().setMethod("test").build());
 
-    final OrderedStore store;
+    public final OrderedStore store;
     final RegistryStateMachine machine;
-    final List<AuditEntry> journal = new ArrayList<>();
-    long nowMs = START_MS;
+    public final List<AuditEntry> journal = new ArrayList<>();
+    public long nowMs = START_MS;
     long index;
     private int requests;
 
-    Registry() {
+    public Registry() {
         this(DomainLimits.DEFAULTS);
     }
 
-    Registry(DomainLimits limits) {
+    public Registry(DomainLimits limits) {
         this(MemoryStore.create(RegistryStateMachine.TABLES), limits);
     }
 
@@ -52,50 +52,50 @@ final class Registry implements AutoCloseable {
     }
 
     /** What became of the command, as its own response message or error. */
-    record Answer(Message response, ErrorDetail error, CommandOutcome outcome) {
-        boolean isRejected() {
+    public record Answer(Message response, ErrorDetail error, CommandOutcome outcome) {
+        public boolean isRejected() {
             return error != null;
         }
 
-        ErrorCode code() {
+        public ErrorCode code() {
             return ErrorCode.ofName(error.getCode());
         }
 
         @SuppressWarnings("unchecked")
-        <T extends Message> T record(String field) {
+        public <T extends Message> T record(String field) {
             return (T) response.getField(response.getDescriptorForType().findFieldByName(field));
         }
 
-        MutationResult result() {
+        public MutationResult result() {
             return record("result");
         }
     }
 
     /** Applies the request as an entry of its own, by {@code alice}, under a fresh request id unless it has one. */
-    Answer mutate(Message request) {
+    public Answer mutate(Message request) {
         return mutate("alice", request);
     }
 
-    Answer mutate(String principal, Message request) {
+    public Answer mutate(String principal, Message request) {
         return apply(Commands.wrap(request, principal));
     }
 
-    Answer mutate(Caller caller, Message request) {
+    public Answer mutate(Caller caller, Message request) {
         return apply(Commands.wrap(request, caller));
     }
 
     /** Applies the command as an entry of its own, under a fresh request id unless it has one. */
-    Answer apply(Command command) {
+    public Answer apply(Command command) {
         Command identified = identified(command);
         return answer(identified, apply(List.of(identified)).getFirst());
     }
 
-    Command identified(Command command) {
+    public Command identified(Command command) {
         return Commands.requestId(command).isEmpty() ? Commands.withRequestId(command, "r-" + ++requests) : command;
     }
 
     /** As a quorum that begins with this version. */
-    Registry atNewestLevel() {
+    public Registry atNewestLevel() {
         apply(Commands.ofSystem(
                 RaiseFeatureLevelRequest.newBuilder()
                         .setLevel(FeatureLevel.NEWEST)
@@ -106,7 +106,7 @@ final class Registry implements AutoCloseable {
     }
 
     /** From now on rights are checked; {@link #ROOT} has all of them. */
-    void seedAccess() {
+    public void seedAccess() {
         apply(Commands.ofSystem(
                 SeedAccessRequest.newBuilder()
                         .addBindings(Binding.newBuilder()
@@ -116,7 +116,7 @@ final class Registry implements AutoCloseable {
                 "meshkit:upkeep"));
     }
 
-    List<CommandOutcome> apply(List<Command> commands) {
+    public List<CommandOutcome> apply(List<Command> commands) {
         LogEntry entry = LogEntry.newBuilder()
                 .setFormat(RegistryStateMachine.LOG_FORMAT)
                 .setLeaderTimeMs(nowMs)
@@ -125,27 +125,27 @@ final class Registry implements AutoCloseable {
         return apply(entry).outcomes();
     }
 
-    Applied apply(LogEntry entry) {
+    public Applied apply(LogEntry entry) {
         Applied applied = machine.apply(store, entry, new LogPosition(1, ++index));
         store.write(applied.batch());
         journal.addAll(applied.entries());
         return applied;
     }
 
-    Answer dryRun(Message request) {
+    public Answer dryRun(Message request) {
         Command command = Commands.wrap(request, "alice");
         return answer(command, machine.dryRun(store, command, nowMs));
     }
 
-    <T extends Message> T query(Message request, Class<T> type) {
+    public <T extends Message> T query(Message request, Class<T> type) {
         return type.cast(((QueryResult.Answered) Queries.answer(store, request)).response());
     }
 
-    ErrorDetail refused(Message request) {
+    public ErrorDetail refused(Message request) {
         return ((QueryResult.Refused) Queries.answer(store, request)).error();
     }
 
-    static Answer answer(Command command, CommandOutcome outcome) {
+    public static Answer answer(Command command, CommandOutcome outcome) {
         if (outcome.hasRejection()) {
             return new Answer(null, outcome.getRejection(), outcome);
         }
@@ -159,7 +159,7 @@ final class Registry implements AutoCloseable {
     }
 
     /** The request with options changed. */
-    static <Q extends Message> Q with(Q request, Consumer<MutationOptions.Builder> change) {
+    public static <Q extends Message> Q with(Q request, Consumer<MutationOptions.Builder> change) {
         MutationOptions.Builder options = Requests.options(request).toBuilder();
         change.accept(options);
         return Requests.withOptions(request, options.build());

@@ -2,12 +2,12 @@ package io.meshkit.domain;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.rebalance.Departures;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Keys;
 import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.FinishDrainRequest;
@@ -29,8 +29,8 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 
 /** A registry with one namespace, its leader's rebalancer, and workers that do what the registry tells them. */
-final class ShardFleet implements AutoCloseable {
-    static final String NS = "orders";
+public final class ShardFleet implements AutoCloseable {
+    public static final String NS = "orders";
     static final long TTL_MS = 5_000;
 
     final Registry registry = new Registry().atNewestLevel();
@@ -77,7 +77,7 @@ final class ShardFleet implements AutoCloseable {
         return process;
     }
 
-    static RegisterWorkerRequest register(String node) {
+    public static RegisterWorkerRequest register(String node) {
         return RegisterWorkerRequest.newBuilder()
                 .setWorker(Worker.newBuilder().setNamespace(NS).setNodeId(node))
                 .setLeaseTtl(Durations.fromMillis(TTL_MS))
@@ -174,7 +174,7 @@ final class ShardFleet implements AutoCloseable {
         return changed;
     }
 
-    static ShardClaim claim(String shard, long epoch) {
+    public static ShardClaim claim(String shard, long epoch) {
         return ShardClaim.newBuilder().setShardId(shard).setEpoch(epoch).build();
     }
 

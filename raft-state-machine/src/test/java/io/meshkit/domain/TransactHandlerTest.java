@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.TransactRequest;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-class TransactHandlerTest {
-    static TransactRequest transact(Message... operations) {
+public class TransactHandlerTest {
+    public static TransactRequest transact(Message... operations) {
         TransactRequest.Builder request = TransactRequest.newBuilder().setOptions(Make.TICKET);
         for (Message operation : operations) {
             TransactionOperation.Builder step = request.addOperationsBuilder();

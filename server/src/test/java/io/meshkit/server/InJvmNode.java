@@ -6,6 +6,8 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ConfigSources;
+import io.meshkit.server.lifecycle.ServerHook;
+import io.meshkit.server.lifecycle.StartSequence;
 import io.meshkit.server.process.TestNode;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Loaded;

@@ -8,6 +8,8 @@ import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.config.Setting;
 import io.meshkit.server.config.Settings;
 import io.meshkit.server.jwt.Issuer;
+import io.meshkit.server.lifecycle.ServerHook;
+import io.meshkit.server.lifecycle.StartSequence;
 import io.meshkit.server.observe.Logging;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.reload.LiveConfig;

@@ -10,6 +10,7 @@ import io.meshkit.domain.replication.RegionSteps;
 import io.meshkit.server.clock.AdjustableClock;
 import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.memory.MemoryNode;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.memory.MemoryStore;

@@ -2,7 +2,7 @@ package io.meshkit.bench.systems;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.TransactRequest;
 import org.junit.jupiter.api.Test;
 

@@ -22,7 +22,7 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.Scenario;
 import io.meshkit.v1.ScenarioStep;
-import io.omnirelay.cli.mesh.Experimenter;
+import io.omnirelay.cli.mesh.experiments.Experimenter;
 import io.omnirelay.cli.output.Names;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -10,7 +10,7 @@ import io.meshkit.process.Omnirelay;
 import io.meshkit.process.ScratchQuorum;
 import io.meshkit.v1.Scenario;
 import io.meshkit.v1.SuiteResult;
-import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.common.Session;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,10 +3,10 @@ package io.omnirelay.cli.mesh;
 import picocli.CommandLine.Option;
 
 /** Options of every list. */
-final class ListFlags {
+public final class ListFlags {
 
     @Option(names = "--limit", paramLabel = "N", description = "At most so many records. Default: all.")
-    long limit = Long.MAX_VALUE;
+    public long limit = Long.MAX_VALUE;
 
     @Option(
             names = "--page-size",
@@ -15,7 +15,7 @@ final class ListFlags {
     int pageSize = 500;
 
     /** At most the number of records that are wanted. */
-    int pageSize() {
+    public int pageSize() {
         return (int) Math.max(1, Math.min(pageSize, limit));
     }
 }

@@ -6,7 +6,21 @@ import com.google.protobuf.util.Timestamps;
 import io.grpc.MethodDescriptor;
 import io.meshkit.v1.MutationResult;
 import io.meshkit.v1.RecordMeta;
+import io.omnirelay.cli.common.GlobalOptions;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.mesh.tables.AccessTexts;
+import io.omnirelay.cli.mesh.tables.BootstrapTexts;
+import io.omnirelay.cli.mesh.tables.PolicyTexts;
+import io.omnirelay.cli.mesh.tables.RebalanceTexts;
+import io.omnirelay.cli.mesh.tables.ServiceTexts;
+import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.watch.LineView;
+import io.omnirelay.cli.mesh.watch.LiveTable;
+import io.omnirelay.cli.mesh.watch.RowView;
+import io.omnirelay.cli.mesh.watch.WatchView;
+import io.omnirelay.cli.mesh.watch.Watched;
 import io.omnirelay.cli.output.Details;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
@@ -39,20 +53,20 @@ public final class MeshCommand {
         this.streams = streams;
     }
 
-    Streams streams() {
+    public Streams streams() {
         return streams.with(global.rows());
     }
 
-    GlobalOptions global() {
+    public GlobalOptions global() {
         return global;
     }
 
-    Session session() {
+    public Session session() {
         return Session.open(global, streams);
     }
 
     /** For what each region has of its own, such as its history. */
-    Session sessionOfOneRegion() {
+    public Session sessionOfOneRegion() {
         return Session.ofOneRegion(global, streams);
     }
 
@@ -61,7 +75,7 @@ public final class MeshCommand {
      *
      * @param record the part that people see; programs see the whole response
      */
-    <Q extends Message, R extends Message> int show(
+    public <Q extends Message, R extends Message> int show(
             MethodDescriptor<Q, R> method, Q request, Function<R, Message> record) {
         return view(method, request, response -> details(record.apply(response)));
     }
@@ -79,7 +93,8 @@ public final class MeshCommand {
      *
      * @param people shows the response to people; programs see the whole response
      */
-    <Q extends Message, R extends Message> int view(MethodDescriptor<Q, R> method, Q request, Consumer<R> people) {
+    public <Q extends Message, R extends Message> int view(
+            MethodDescriptor<Q, R> method, Q request, Consumer<R> people) {
         try (Session session = session()) {
             R response = session.call(method, request);
             print(response, () -> people.accept(response));
@@ -88,7 +103,7 @@ public final class MeshCommand {
     }
 
     /** Shows a list as it arrives: a table, or one document with all pages in it. */
-    <Q extends Message, R extends Message, E extends Message> int list(
+    public <Q extends Message, R extends Message, E extends Message> int list(
             MethodDescriptor<Q, R> method, Q request, Class<E> type, Table<E> table, ListFlags flags) {
         try (Session session = session()) {
             list(session, method, request, type, table, flags);
@@ -97,7 +112,7 @@ public final class MeshCommand {
     }
 
     /** As the other one, for a request or a table that needs the session's clock. */
-    <Q extends Message, R extends Message, E extends Message> void list(
+    public <Q extends Message, R extends Message, E extends Message> void list(
             Session session, MethodDescriptor<Q, R> method, Q request, Class<E> type, Table<E> table, ListFlags flags) {
         Format format = global.format();
         Iterator<E> records = session.client()
@@ -121,7 +136,7 @@ public final class MeshCommand {
      *
      * @param list the request of the list verb: its filters apply to the watch too
      */
-    <E extends Message> int watch(Message list, Watched<E> watched, ListFlags flags) {
+    public <E extends Message> int watch(Message list, Watched<E> watched, ListFlags flags) {
         if (flags.limit != Long.MAX_VALUE) {
             throw OptionValues.invalid("--limit", Long.toString(flags.limit), "either --limit or --watch");
         }
@@ -137,7 +152,7 @@ public final class MeshCommand {
         return WatchRun.run(this, watched.request(list), true, view);
     }
 
-    <E extends Message> void document(MethodDescriptor<?, ?> method, Iterator<E> records, Format format) {
+    public <E extends Message> void document(MethodDescriptor<?, ?> method, Iterator<E> records, Format format) {
         String name = listName(method);
         if (format == Format.JSON) {
             streams.out().print("{\n  \"" + name + "\": [");
@@ -171,7 +186,8 @@ public final class MeshCommand {
     }
 
     /** Sends a mutation and shows its result. */
-    <Q extends Message, R extends Message> int mutate(MethodDescriptor<Q, R> method, Q request, MutationFlags flags) {
+    public <Q extends Message, R extends Message> int mutate(
+            MethodDescriptor<Q, R> method, Q request, MutationFlags flags) {
         try (Session session = session()) {
             mutate(session, method, request, flags);
         }
@@ -179,7 +195,7 @@ public final class MeshCommand {
     }
 
     /** As the other one, for a request that needs the session's clock. */
-    <Q extends Message, R extends Message> void mutate(
+    public <Q extends Message, R extends Message> void mutate(
             Session session, MethodDescriptor<Q, R> method, Q request, MutationFlags flags) {
         shown(method, session.call(method, request, flags.options()));
     }
@@ -189,7 +205,7 @@ public final class MeshCommand {
      *
      * @param also receives the response after it was shown, in any format, unless the change awaits approval
      */
-    <Q extends Message, R extends Message> int mutate(
+    public <Q extends Message, R extends Message> int mutate(
             MethodDescriptor<Q, R> method, Q request, MutationFlags flags, Consumer<R> also) {
         try (Session session = session()) {
             R response = session.call(method, request, flags.options());
@@ -202,24 +218,24 @@ public final class MeshCommand {
     }
 
     /** As {@link #mutate(MethodDescriptor, Message, MutationFlags)}, after a confirmation. */
-    <Q extends Message, R extends Message> int mutate(
+    public <Q extends Message, R extends Message> int mutate(
             MethodDescriptor<Q, R> method, Q request, MutationFlags flags, String verb, String name) {
         flags.confirm(verb, name, streams);
         return mutate(method, request, flags);
     }
 
     /** Shows the response of a mutation. */
-    void shown(MethodDescriptor<?, ?> method, Message response) {
+    public void shown(MethodDescriptor<?, ?> method, Message response) {
         print(response, () -> summary(done(method), response));
     }
 
     /** Where text for people goes: apart from what programs read. */
-    PrintStream text() {
+    public PrintStream text() {
         return global.format() == Format.TABLE ? streams.out() : streams.err();
     }
 
     /** @param people shows the response to people; programs see all of it */
-    void print(Message response, Runnable people) {
+    public void print(Message response, Runnable people) {
         switch (global.format()) {
             case JSON -> streams.out().println(Json.of(response));
             case YAML -> streams.out().print(Json.yamlOf(response));
@@ -283,7 +299,7 @@ public final class MeshCommand {
         return noun + " " + Visible.line(RecordKind.nameOf(record)) + ": ";
     }
 
-    static String outcome(String done, MutationResult result) {
+    public static String outcome(String done, MutationResult result) {
         if (result.getDryRun()) {
             return result.getChanged() ? "dry run, would change" : "dry run, would not change";
         }

@@ -2,16 +2,17 @@ package io.omnirelay.cli.mesh;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
 import picocli.CommandLine.Option;
 
 /** Options of every command that changes something. */
 @IgnoredOptions("--consistency")
-final class MutationFlags {
+public final class MutationFlags {
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
-    String reason = "";
+    public String reason = "";
 
     @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
     String ticket = "";
@@ -20,34 +21,34 @@ final class MutationFlags {
             names = "--if-match",
             paramLabel = "ETAG",
             description = "Only if the record still has this etag (\"42\"); * for must exist.")
-    String ifMatch = "";
+    public String ifMatch = "";
 
     @Option(
             names = "--request-id",
             paramLabel = "ID",
             description = "Repeating a command with the same id changes nothing twice. Default: a new one.")
-    String requestId = "";
+    public String requestId = "";
 
     @Option(
             names = "--request-approval",
             description = "Ask for the approval that a policy wants, instead of changing anything.")
-    boolean requestApproval;
+    public boolean requestApproval;
 
     @Option(
             names = "--approval",
             paramLabel = "ID",
             description = "Under this approval, once it is given; everything else as it was when it was asked for.")
-    String approval = "";
+    public String approval = "";
 
     @Option(names = "--dry-run", description = "Decide and show, but change nothing.")
-    boolean dryRun;
+    public boolean dryRun;
 
     @Option(
             names = {"-y", "--yes"},
             description = "Do not ask before a destructive change.")
     boolean yes;
 
-    MutationOptions options() {
+    public MutationOptions options() {
         return MutationOptions.newBuilder()
                 .setReason(reason)
                 .setChangeTicket(ticket)
@@ -60,7 +61,7 @@ final class MutationFlags {
     }
 
     /** Whether the options exclude any change. */
-    boolean changesNothing() {
+    public boolean changesNothing() {
         return dryRun || requestApproval;
     }
 
@@ -75,7 +76,7 @@ final class MutationFlags {
      * @param verb for the question, for example drain
      * @throws RegistryException INVALID_REQUEST if nobody can be asked, or the answer differs
      */
-    void confirm(String verb, String name, Streams streams) {
+    public void confirm(String verb, String name, Streams streams) {
         if (!yes && !changesNothing()) {
             Confirmation.require(verb, name, streams);
         }

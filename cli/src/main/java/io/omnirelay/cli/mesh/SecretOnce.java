@@ -7,6 +7,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.MutationResult;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -17,24 +19,25 @@ import java.util.function.Function;
  * @param named  what was issued, for example {@code token t-1}
  * @param revoke revokes it again
  */
-record SecretOnce<R extends Message>(
+public record SecretOnce<R extends Message>(
         MeshCommand mesh,
         Function<R, String> named,
         Function<R, String> secret,
         Function<R, MutationResult> result,
         BiConsumer<Session, R> revoke) {
     /** Options for revoking it again. */
-    static final MutationOptions UNSEEN = MutationOptions.newBuilder()
+    public static final MutationOptions UNSEEN = MutationOptions.newBuilder()
             .setReason("its secret could not be shown")
             .build();
 
     /** @param secretOnly print nothing else */
-    <Q extends Message> int issue(MethodDescriptor<Q, R> method, Q request, boolean secretOnly, MutationFlags flags) {
+    public <Q extends Message> int issue(
+            MethodDescriptor<Q, R> method, Q request, boolean secretOnly, MutationFlags flags) {
         return secretOnly ? secretOnly(method, request, flags) : mesh.mutate(method, request, flags, this::tell);
     }
 
     /** @throws RegistryException INVALID_REQUEST if there would be no secret to print */
-    static void check(boolean secretOnly, MutationFlags flags) {
+    public static void check(boolean secretOnly, MutationFlags flags) {
         if (secretOnly && flags.changesNothing()) {
             throw OptionValues.invalid(
                     "--secret-only", "true", "--secret-only alone: neither with --dry-run nor with --request-approval");

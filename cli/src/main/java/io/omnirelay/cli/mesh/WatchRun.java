@@ -5,11 +5,14 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.BlockingWatch;
 import io.meshkit.client.WatchSettings;
 import io.meshkit.client.WatchSignal;
+import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.watch.WatchView;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Shows a watch until Ctrl-C, until the output's reader is gone, or until the watch or its view is complete. */
-final class WatchRun {
+public final class WatchRun {
     private static final Duration TICK = Duration.ofMillis(100);
 
     private WatchRun() {}
@@ -20,7 +23,7 @@ final class WatchRun {
      * @return the exit code
      * @throws RegistryException why the watch ended; also if no node accepts it within the call's time limit
      */
-    static int run(MeshCommand mesh, Message request, boolean resync, WatchView view) {
+    public static int run(MeshCommand mesh, Message request, boolean resync, WatchView view) {
         try (Session session = mesh.session();
                 BlockingWatch watch = session.client()
                         .blockingWatch(

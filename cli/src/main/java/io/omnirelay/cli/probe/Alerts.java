@@ -2,7 +2,7 @@ package io.omnirelay.cli.probe;
 
 import io.meshkit.v1.ProbeResult;
 import io.meshkit.v1.ProbeResults;
-import io.omnirelay.cli.mesh.ProbeTexts;
+import io.omnirelay.cli.mesh.tables.ProbeTexts;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.report.Receiver;
 import java.io.IOException;

@@ -21,7 +21,7 @@ import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.WatchConfigRequest;
-import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.common.Session;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

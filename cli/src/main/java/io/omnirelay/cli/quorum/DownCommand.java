@@ -2,9 +2,13 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.ContextResolver;
-import io.omnirelay.cli.LocalRegions;
-import io.omnirelay.cli.mesh.IgnoredOptions;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.LocalRegions;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.NodeMarks;
+import io.omnirelay.cli.quorum.files.QuorumFiles;
+import io.omnirelay.cli.quorum.process.NodeProcess;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

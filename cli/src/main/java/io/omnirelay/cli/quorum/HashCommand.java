@@ -7,7 +7,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
-import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;

@@ -2,7 +2,10 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.mesh.IgnoredOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.QuorumFiles;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.v1.GetQuorumStatusResponse;
-import io.omnirelay.cli.quorum.QuorumView.Seen;
+import io.omnirelay.cli.ops.members.QuorumView;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -2,8 +2,11 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.ContextResolver;
-import io.omnirelay.cli.mesh.IgnoredOptions;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.LinkFiles;
+import io.omnirelay.cli.quorum.files.QuorumFiles;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;

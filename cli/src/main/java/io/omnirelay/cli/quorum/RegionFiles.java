@@ -2,8 +2,13 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.ContextResolver;
-import io.omnirelay.cli.LocalRegions;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.LocalRegions;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.LinkFiles;
+import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.Ports;
+import io.omnirelay.cli.quorum.files.QuorumFiles;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.omnirelay.cli.quorum;
 
-import io.omnirelay.cli.mesh.IgnoredOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
 import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

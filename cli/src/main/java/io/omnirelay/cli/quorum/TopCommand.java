@@ -1,11 +1,12 @@
 package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
-import io.omnirelay.cli.mesh.GlobalOptions;
-import io.omnirelay.cli.mesh.IgnoredOptions;
-import io.omnirelay.cli.mesh.Interrupt;
-import io.omnirelay.cli.mesh.OptionValues;
-import io.omnirelay.cli.mesh.Session;
+import io.omnirelay.cli.common.GlobalOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.output.Screen;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;

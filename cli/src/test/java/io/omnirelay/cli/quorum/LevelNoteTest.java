@@ -3,7 +3,8 @@ package io.omnirelay.cli.quorum;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.v1.GetQuorumStatusResponse;
-import io.omnirelay.cli.quorum.QuorumView.Seen;
+import io.omnirelay.cli.ops.members.QuorumView;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;

@@ -2,9 +2,14 @@ package io.omnirelay.cli.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.quorum.StartupState.State;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.process.Outcome;
+import io.omnirelay.cli.quorum.process.Startup;
+import io.omnirelay.cli.quorum.process.StartupState;
+import io.omnirelay.cli.quorum.process.StartupState.State;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

@@ -15,8 +15,9 @@ import org.jspecify.annotations.Nullable;
  * @param invoke     its invocation
  * @param completion null if its outcome is unknown
  */
-record Attempt(Operation operation, Event invoke, @Nullable Event completion) {
-    static List<Attempt> of(History history) {
+public record Attempt(
+        Operation operation, Event invoke, @Nullable Event completion) {
+    public static List<Attempt> of(History history) {
         List<Attempt> attempts = new ArrayList<>();
         for (Operation operation : history.operations()) {
             Event completion =
@@ -26,29 +27,29 @@ record Attempt(Operation operation, Event invoke, @Nullable Event completion) {
         return attempts;
     }
 
-    String f() {
+    public String f() {
         return operation.f();
     }
 
-    String key() {
+    public String key() {
         return operation.key() == null ? "" : operation.key();
     }
 
-    boolean isOk() {
+    public boolean isOk() {
         return operation.outcome() == EventType.OK;
     }
 
-    boolean isFail() {
+    public boolean isFail() {
         return operation.outcome() == EventType.FAIL;
     }
 
     /** Whether it had completed before the other one began. */
-    boolean precedes(Attempt other) {
+    public boolean precedes(Attempt other) {
         return operation.ret() < other.operation.call();
     }
 
     /** The value of its invocation. */
-    JsonElement asked() {
+    public JsonElement asked() {
         return invoke.value();
     }
 
@@ -59,29 +60,27 @@ record Attempt(Operation operation, Event invoke, @Nullable Event completion) {
         return answered != null ? answered : invoke.details().get(name);
     }
 
-    @Nullable
-    Long number(String name) {
+    public @Nullable Long number(String name) {
         return Members.asNumber(detail(name));
     }
 
-    @Nullable
-    String text(String name) {
+    public @Nullable String text(String name) {
         return Members.asText(detail(name));
     }
 
     /** Whether it succeeded, and did not report that nothing changed. */
-    boolean isOkWithChange() {
+    public boolean isOkWithChange() {
         JsonElement changed = detail("changed");
         return isOk() && !(changed != null && changed.isJsonPrimitive() && !changed.getAsBoolean());
     }
 
     /** Its events; only the invocation if the outcome is unknown. */
-    List<Event> events() {
+    public List<Event> events() {
         return completion == null ? List.of(invoke) : List.of(invoke, completion);
     }
 
     /** The events of several attempts, in order. */
-    static List<Event> events(Attempt... attempts) {
+    public static List<Event> events(Attempt... attempts) {
         return List.of(attempts).stream()
                 .flatMap(attempt -> attempt.events().stream())
                 .distinct()

@@ -1,5 +1,16 @@
 package io.meshkit.jepsen.checker;
 
+import io.meshkit.jepsen.checker.linearizability.Linearizable;
+import io.meshkit.jepsen.checker.regions.ListedLosses;
+import io.meshkit.jepsen.checker.regions.NothingLost;
+import io.meshkit.jepsen.checker.regions.OldEpochs;
+import io.meshkit.jepsen.checker.regions.Prefix;
+import io.meshkit.jepsen.checker.regions.WritesResume;
+import io.meshkit.jepsen.checker.shards.EffectiveOwners;
+import io.meshkit.jepsen.checker.shards.FormerOwners;
+import io.meshkit.jepsen.checker.shards.OwnedAgain;
+import io.meshkit.jepsen.checker.shards.PlansEnd;
+import io.meshkit.jepsen.checker.transactions.ListAppend;
 import io.meshkit.jepsen.history.History;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Collects what a checker finds, and derives its judgement. Thread: one. */
-final class Findings {
+public final class Findings {
     /** Further counterexamples add little; they are only counted. */
     static final int COUNTEREXAMPLES_MAX = 5;
 
@@ -17,28 +17,28 @@ final class Findings {
     private long violations;
     private @Nullable String unknown;
 
-    Findings(String checker) {
+    public Findings(String checker) {
         this.checker = checker;
     }
 
     /** Adds to the count of one kind of evidence. */
-    Findings count(String what, long more) {
+    public Findings count(String what, long more) {
         evidence.merge(what, more, Long::sum);
         return this;
     }
 
-    long counted(String what) {
+    public long counted(String what) {
         return evidence.getOrDefault(what, 0L);
     }
 
     /** Records that something could not be judged; the first reason is reported. */
-    void unknown(String why) {
+    public void unknown(String why) {
         if (unknown == null) {
             unknown = why;
         }
     }
 
-    void violation(Counterexample example) {
+    public void violation(Counterexample example) {
         violations++;
         if (counterexamples.size() < COUNTEREXAMPLES_MAX) {
             counterexamples.add(example);
@@ -46,7 +46,7 @@ final class Findings {
     }
 
     /** Adds a counterexample: the events, one per line, then the conclusion. */
-    void violation(String what, List<Event> events, String conclusion) {
+    public void violation(String what, List<Event> events, String conclusion) {
         List<String> lines = new ArrayList<>();
         events.forEach(event -> lines.add(Shown.event(event)));
         lines.add("⇒ " + conclusion);
@@ -55,7 +55,7 @@ final class Findings {
     }
 
     /** @param needed the kind of evidence without which the verdict is unknown */
-    Judgement judge(String needed) {
+    public Judgement judge(String needed) {
         if (violations > 0) {
             String reason = violations == 1 ? "1 violation" : violations + " violations";
             return new Judgement(checker, Verdict.INVALID, reason, evidence, counterexamples);

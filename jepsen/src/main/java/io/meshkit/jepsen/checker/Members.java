@@ -6,10 +6,10 @@ import io.meshkit.jepsen.history.HistoryException;
 import org.jspecify.annotations.Nullable;
 
 /** Reads members of JSON objects that may be written by hand. */
-final class Members {
+public final class Members {
     private Members() {}
 
-    static boolean isNumber(@Nullable JsonElement element) {
+    public static boolean isNumber(@Nullable JsonElement element) {
         return element != null
                 && element.isJsonPrimitive()
                 && element.getAsJsonPrimitive().isNumber();
@@ -22,7 +22,7 @@ final class Members {
     }
 
     /** Null if it is not a number. */
-    static @Nullable Long asNumber(@Nullable JsonElement element) {
+    public static @Nullable Long asNumber(@Nullable JsonElement element) {
         return element != null && isNumber(element) ? (Long) element.getAsLong() : null;
     }
 
@@ -32,7 +32,7 @@ final class Members {
     }
 
     /** @throws HistoryException if it is not a number */
-    static long number(JsonObject object, String name) {
+    public static long number(JsonObject object, String name) {
         Long number = asNumber(object.get(name));
         if (number == null) {
             throw new HistoryException(name + " must be a number in " + object);
@@ -41,7 +41,7 @@ final class Members {
     }
 
     /** @throws HistoryException if it is not an object */
-    static JsonObject object(JsonElement element) {
+    public static JsonObject object(JsonElement element) {
         if (element instanceof JsonObject object) {
             return object;
         }
@@ -49,7 +49,7 @@ final class Members {
     }
 
     /** Empty if it is missing. */
-    static String text(JsonObject object, String name) {
+    public static String text(JsonObject object, String name) {
         String text = asText(object.get(name));
         return text == null ? "" : text;
     }

@@ -13,14 +13,14 @@ import java.util.TreeMap;
  * Merges attempts with the same request id into one operation: it begins with the first attempt, and takes effect once,
  * at any time until one of them succeeds. ({@link ExactlyOnce} checks that it is only once.)
  */
-final class Retries {
+public final class Retries {
     /** Larger than the number of any process in a run. */
     private static final long FIRST_PROCESS = 1L << 40;
 
     private Retries() {}
 
     /** The history with one operation per request id. */
-    static History merged(History history) {
+    public static History merged(History history) {
         TreeMap<String, List<Attempt>> requests = new TreeMap<>();
         for (Attempt attempt : Attempt.of(history)) {
             String request = attempt.text("idem");

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A single pass, O(n), while the search for an order is NP-complete: so it can check whole histories of any size.
  */
-final class Revisions implements Checker {
+public final class Revisions implements Checker {
     private static final String ANSWERS = "answers with a revision";
 
     @Override
@@ -99,7 +99,7 @@ final class Revisions implements Checker {
         return request != null && request.equals(other.text("idem"));
     }
 
-    static boolean isRead(Attempt attempt) {
+    public static boolean isRead(Attempt attempt) {
         return attempt.f().equals("read") || attempt.f().endsWith("-read");
     }
 

@@ -4,14 +4,14 @@ import com.google.gson.JsonElement;
 import io.meshkit.jepsen.history.Event;
 
 /** Formats events as lines for people. */
-final class Shown {
+public final class Shown {
     private static final int VALUE_CHARACTERS_MAX = 160;
     private static final double NANOS_PER_MS = 1e6;
 
     private Shown() {}
 
     /** {@code #17 +123.457 ms p3 ok cas ns/a ["v1","v2"] rev=881}. */
-    static String event(Event event) {
+    public static String event(Event event) {
         StringBuilder line = new StringBuilder();
         line.append('#').append(event.index());
         line.append(String.format(java.util.Locale.ROOT, " +%.3f ms", event.timeNanos() / NANOS_PER_MS));
@@ -30,7 +30,7 @@ final class Shown {
         return line.toString();
     }
 
-    static String shortened(JsonElement value) {
+    public static String shortened(JsonElement value) {
         String text = value.isJsonPrimitive() && value.getAsJsonPrimitive().isString()
                 ? value.getAsString()
                 : value.toString();

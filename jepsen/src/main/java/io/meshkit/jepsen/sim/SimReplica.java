@@ -2,13 +2,13 @@ package io.meshkit.jepsen.sim;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.raft.AppendException;
-import io.meshkit.raft.EntryLog;
-import io.meshkit.raft.Leadership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
-import io.meshkit.raft.Proposer;
-import io.meshkit.raft.ReadBarrier;
+import io.meshkit.raft.reads.Leadership;
+import io.meshkit.raft.reads.ReadBarrier;
+import io.meshkit.raft.writes.AppendException;
+import io.meshkit.raft.writes.EntryLog;
+import io.meshkit.raft.writes.Proposer;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.LogEntry;

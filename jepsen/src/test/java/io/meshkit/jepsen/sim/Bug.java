@@ -2,11 +2,11 @@ package io.meshkit.jepsen.sim;
 
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.Journal;
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.RebalancePlanKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.ForwardingView;

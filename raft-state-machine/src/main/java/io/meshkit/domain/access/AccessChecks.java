@@ -1,9 +1,9 @@
 package io.meshkit.domain.access;
 
 import io.meshkit.domain.kernel.Caller;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.LabelSelector;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Permission;

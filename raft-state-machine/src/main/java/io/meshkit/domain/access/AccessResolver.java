@@ -8,9 +8,9 @@ import static io.meshkit.domain.records.TokenKind.TOKEN;
 
 import com.google.protobuf.Timestamp;
 import io.meshkit.domain.kernel.Caller;
-import io.meshkit.domain.kernel.Rows;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.records.BindingKind;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;

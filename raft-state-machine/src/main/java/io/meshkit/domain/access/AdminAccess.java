@@ -2,12 +2,12 @@ package io.meshkit.domain.access;
 
 import static io.meshkit.domain.records.BindingKind.BINDING;
 
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Rows;
-import io.meshkit.domain.kernel.Tables;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.records.BindingKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;

@@ -3,14 +3,14 @@ package io.meshkit.domain.access;
 import static io.meshkit.domain.records.BindingKind.BINDING;
 import static io.meshkit.domain.records.RoleKind.ROLE;
 
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.BindingMutationResponse;

@@ -3,12 +3,12 @@ package io.meshkit.domain.access;
 import static io.meshkit.domain.records.ClusterKind.CLUSTER;
 
 import io.meshkit.api.NameSuggester;
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Tables;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Binding;

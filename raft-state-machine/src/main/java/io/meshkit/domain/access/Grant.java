@@ -1,6 +1,6 @@
 package io.meshkit.domain.access;
 
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.v1.HeldRight;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.meshkit.domain.access;
 
 import io.meshkit.domain.access.AdminAccess.Otherwise;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.ErrorDetail;

@@ -2,10 +2,10 @@ package io.meshkit.domain.access;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.LabelSelector;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.ListPeersRequest;

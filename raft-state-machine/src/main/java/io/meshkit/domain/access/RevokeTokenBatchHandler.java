@@ -1,13 +1,13 @@
 package io.meshkit.domain.access;
 
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordHandler.Step;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.kernel.Rows;
 import io.meshkit.domain.records.TokenKind;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RevokeTokenBatchRequest;

@@ -4,14 +4,14 @@ import static io.meshkit.domain.records.BindingKind.BINDING;
 import static io.meshkit.domain.records.TokenKind.TOKEN;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.TokenKind;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.RecordDenialsRequest;

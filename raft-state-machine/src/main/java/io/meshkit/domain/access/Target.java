@@ -3,7 +3,7 @@ package io.meshkit.domain.access;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.domain.rows.RowKeys;
 import java.util.Map;
 
 /**

@@ -2,8 +2,8 @@ package io.meshkit.domain.access;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.Rows;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
 

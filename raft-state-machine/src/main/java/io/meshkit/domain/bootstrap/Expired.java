@@ -2,10 +2,10 @@ package io.meshkit.domain.bootstrap;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyReader;
 import io.meshkit.storage.KeyWriter;

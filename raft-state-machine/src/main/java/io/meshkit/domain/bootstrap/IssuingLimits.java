@@ -4,8 +4,8 @@ import static io.meshkit.domain.records.IssuingPolicyKind.ISSUING_POLICY;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.IssuingPolicy;
 import java.util.List;

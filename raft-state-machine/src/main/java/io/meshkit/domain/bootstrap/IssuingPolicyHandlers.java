@@ -2,11 +2,11 @@ package io.meshkit.domain.bootstrap;
 
 import static io.meshkit.domain.records.IssuingPolicyKind.ISSUING_POLICY;
 
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.DeleteIssuingPolicyRequest;
 import io.meshkit.v1.IssuingPolicy;
 import io.meshkit.v1.IssuingPolicyMutationResponse;

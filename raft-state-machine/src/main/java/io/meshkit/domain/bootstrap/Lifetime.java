@@ -2,10 +2,10 @@ package io.meshkit.domain.bootstrap;
 
 import com.google.protobuf.Duration;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
 

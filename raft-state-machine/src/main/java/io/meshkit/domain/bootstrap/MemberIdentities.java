@@ -3,11 +3,11 @@ package io.meshkit.domain.bootstrap;
 import static io.meshkit.domain.records.MemberKind.MEMBER;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.IssueJoinTokenRequest;
 import io.meshkit.v1.MemberIdentity;

@@ -5,12 +5,12 @@ import static io.meshkit.domain.records.RevocationKind.REVOCATION;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.JoinResponse;

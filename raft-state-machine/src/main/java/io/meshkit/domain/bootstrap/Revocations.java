@@ -3,10 +3,10 @@ package io.meshkit.domain.bootstrap;
 import static io.meshkit.domain.records.RevocationKind.REVOCATION;
 
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Revocation;
 
 /** Creates revocations and removes old ones. */

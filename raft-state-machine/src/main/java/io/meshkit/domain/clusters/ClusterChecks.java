@@ -1,7 +1,7 @@
 package io.meshkit.domain.clusters;
 
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
 import java.util.List;

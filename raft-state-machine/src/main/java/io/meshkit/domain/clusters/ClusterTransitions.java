@@ -5,9 +5,9 @@ import static io.meshkit.v1.ClusterState.CLUSTER_STATE_DRAINING;
 import static io.meshkit.v1.ClusterState.CLUSTER_STATE_MAINTENANCE;
 import static io.meshkit.v1.ClusterState.CLUSTER_STATE_PASSIVE;
 
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.ClusterKind;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

@@ -3,8 +3,8 @@ package io.meshkit.domain.config;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 
 /** Checks a document against the limits and rejects values that JSON cannot represent. */
 final class ConfigChecks {

@@ -3,13 +3,13 @@ package io.meshkit.domain.config;
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
 import com.google.protobuf.Struct;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.Labels;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.records.ConfigKind;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Labels;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.DeleteConfigRequest;

@@ -4,14 +4,14 @@ import static io.meshkit.domain.records.ExperimentKind.EXPERIMENT;
 import static io.meshkit.v1.ExperimentState.EXPERIMENT_STATE_RUNNING;
 
 import io.meshkit.api.ExperimentPlans;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.RecordHandler;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.EndExperimentRequest;
 import io.meshkit.v1.Experiment;
 import io.meshkit.v1.ExperimentMutationResponse;

@@ -1,6 +1,7 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.validation.Check;
 
 /**
  * The handler of one verb: its request and response types, the checks that do not depend on the state, and the

@@ -2,6 +2,8 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.v1.RecordChange;
 import java.io.IOException;
 import java.util.Arrays;

@@ -2,6 +2,7 @@ package io.meshkit.domain.kernel;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
@@ -25,7 +26,7 @@ public final class Etags {
     }
 
     /** Whether the text is a valid value for if_match or if_none_match. */
-    static boolean isCondition(String ifMatch) {
+    public static boolean isCondition(String ifMatch) {
         return ifMatch.isEmpty() || ifMatch.equals("*") || ETAG.matcher(ifMatch).matches();
     }
 

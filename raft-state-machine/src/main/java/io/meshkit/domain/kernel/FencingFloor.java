@@ -1,5 +1,7 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RegistryCounters;
 import java.util.stream.LongStream;

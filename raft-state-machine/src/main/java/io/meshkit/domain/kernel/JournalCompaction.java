@@ -1,6 +1,10 @@
 package io.meshkit.domain.kernel;
 
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RecordChange;

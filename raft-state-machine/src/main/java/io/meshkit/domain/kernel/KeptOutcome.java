@@ -3,6 +3,8 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CommandOutcome;

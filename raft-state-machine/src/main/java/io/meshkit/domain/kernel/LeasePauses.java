@@ -2,6 +2,10 @@ package io.meshkit.domain.kernel;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.KeyRange;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

@@ -1,6 +1,9 @@
 package io.meshkit.domain.kernel;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;

@@ -2,6 +2,9 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordMeta;

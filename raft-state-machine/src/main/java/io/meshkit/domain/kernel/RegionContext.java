@@ -3,6 +3,8 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.ErrorDetail;

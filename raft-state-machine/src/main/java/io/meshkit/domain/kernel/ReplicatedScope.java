@@ -1,5 +1,6 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.ReplicationScope;
 import java.util.List;
 

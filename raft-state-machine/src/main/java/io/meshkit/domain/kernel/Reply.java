@@ -2,6 +2,8 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
 

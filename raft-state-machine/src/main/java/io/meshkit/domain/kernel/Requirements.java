@@ -1,6 +1,7 @@
 package io.meshkit.domain.kernel;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PolicyRequirement;
 import java.util.ArrayList;

@@ -1,6 +1,9 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.Tables;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

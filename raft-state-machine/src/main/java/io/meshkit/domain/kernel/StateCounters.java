@@ -2,6 +2,9 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RegistryCounters;

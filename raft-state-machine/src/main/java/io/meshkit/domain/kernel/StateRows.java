@@ -1,6 +1,9 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.ForwardingView;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;

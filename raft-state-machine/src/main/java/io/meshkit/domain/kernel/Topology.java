@@ -1,5 +1,9 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;

@@ -1,7 +1,7 @@
 package io.meshkit.domain.leadership;
 
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipCandidate;
 import java.util.Set;

@@ -3,7 +3,7 @@ package io.meshkit.domain.leadership;
 import static io.meshkit.domain.records.LeadershipKind.LEADERSHIP;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.Leadership;

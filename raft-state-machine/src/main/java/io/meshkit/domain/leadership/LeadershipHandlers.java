@@ -2,12 +2,12 @@ package io.meshkit.domain.leadership;
 
 import static io.meshkit.domain.records.LeadershipKind.LEADERSHIP;
 
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.DeleteLeadershipRequest;
 import io.meshkit.v1.DeleteLeadershipResponse;
 import io.meshkit.v1.Leadership;

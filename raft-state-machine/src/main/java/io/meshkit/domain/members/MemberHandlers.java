@@ -3,11 +3,11 @@ package io.meshkit.domain.members;
 import static io.meshkit.domain.records.MemberKind.MEMBER;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.NoteMemberRequest;
 import io.meshkit.v1.NoteMemberResponse;
 import io.meshkit.v1.QuorumMemberRecord;

@@ -4,14 +4,14 @@ import static io.meshkit.domain.records.ShardKind.SHARD;
 import static io.meshkit.domain.records.WorkerKind.WORKER;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ReleaseShardsRequest;

@@ -3,9 +3,9 @@ package io.meshkit.domain.ownership;
 import static io.meshkit.domain.records.ShardKind.SHARD;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;

@@ -4,8 +4,8 @@ import static io.meshkit.domain.records.PeerKind.PEER;
 import static io.meshkit.domain.records.RebalancePolicyKind.REBALANCE_POLICY;
 import static io.meshkit.domain.records.WorkerKind.WORKER;
 
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

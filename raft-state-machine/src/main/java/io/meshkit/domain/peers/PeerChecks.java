@@ -1,6 +1,6 @@
 package io.meshkit.domain.peers;
 
-import io.meshkit.domain.kernel.Check;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerHealth;
 

@@ -1,8 +1,8 @@
 package io.meshkit.domain.peers;
 
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.Rows;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;

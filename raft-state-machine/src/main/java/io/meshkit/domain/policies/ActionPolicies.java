@@ -2,10 +2,10 @@ package io.meshkit.domain.policies;
 
 import static io.meshkit.domain.records.ActionPolicyKind.ACTION_POLICY;
 
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.Policies;
-import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;

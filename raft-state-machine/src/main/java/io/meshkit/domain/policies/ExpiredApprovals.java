@@ -3,9 +3,9 @@ package io.meshkit.domain.policies;
 import static io.meshkit.domain.records.ApprovalKind.APPROVAL;
 
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyReader;
 import io.meshkit.storage.KeyWriter;

@@ -3,11 +3,11 @@ package io.meshkit.domain.policies;
 import static io.meshkit.domain.records.ActionPolicyKind.ACTION_POLICY;
 
 import io.meshkit.domain.access.AccessChecks;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.ActionPolicyMutationResponse;

@@ -1,7 +1,7 @@
 package io.meshkit.domain.policies;
 
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 
 /**
  * The required form of a change ticket: {@code #} matches one or more digits, a {@code *} at the end matches anything

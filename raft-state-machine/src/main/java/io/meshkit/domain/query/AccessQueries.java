@@ -5,9 +5,9 @@ import static io.meshkit.domain.records.RoleKind.ROLE;
 import static io.meshkit.domain.records.TokenKind.TOKEN;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.records.TokenKind;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;

@@ -1,10 +1,10 @@
 package io.meshkit.domain.query;
 
 import com.google.protobuf.Timestamp;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;

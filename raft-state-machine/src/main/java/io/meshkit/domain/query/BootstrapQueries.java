@@ -6,9 +6,9 @@ import static io.meshkit.domain.records.JoinTokenKind.JOIN_TOKEN;
 import static io.meshkit.domain.records.RevocationKind.REVOCATION;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.Etags;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetCertificateRequest;
 import io.meshkit.v1.GetCertificateResponse;

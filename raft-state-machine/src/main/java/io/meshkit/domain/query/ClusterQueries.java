@@ -4,9 +4,9 @@ import static io.meshkit.domain.records.ClusterKind.CLUSTER;
 
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.LabelSelector;
-import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.GetClusterRequest;

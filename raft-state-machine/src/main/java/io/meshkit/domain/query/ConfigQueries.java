@@ -3,9 +3,9 @@ package io.meshkit.domain.query;
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.LabelSelector;
-import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.GetConfigRequest;

@@ -2,8 +2,8 @@ package io.meshkit.domain.query;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.ProtocolMessageEnum;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;

@@ -1,10 +1,10 @@
 package io.meshkit.domain.query;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.RecordKind;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

@@ -1,9 +1,9 @@
 package io.meshkit.domain.query;
 
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.MemberKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.StoreView;

@@ -5,9 +5,9 @@ import static io.meshkit.domain.records.RebalancePolicyKind.REBALANCE_POLICY;
 import static io.meshkit.domain.records.WorkerKind.WORKER;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.rebalance.RebalanceStatuses;
 import io.meshkit.domain.records.RebalancePlanKind;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetRebalancePlanRequest;
 import io.meshkit.v1.GetRebalancePlanResponse;

@@ -3,13 +3,13 @@ package io.meshkit.domain.query;
 import static io.meshkit.domain.records.PeerKind.PEER;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.LabelSelector;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.PeerKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.KeyReader;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetPeerRequest;

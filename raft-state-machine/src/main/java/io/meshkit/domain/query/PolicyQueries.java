@@ -4,8 +4,8 @@ import static io.meshkit.domain.records.ActionPolicyKind.ACTION_POLICY;
 import static io.meshkit.domain.records.ApprovalKind.APPROVAL;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.policies.PolicyHandlers;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.Approval;

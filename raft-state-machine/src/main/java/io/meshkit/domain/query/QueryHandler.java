@@ -2,8 +2,8 @@ package io.meshkit.domain.query;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import java.util.OptionalLong;

@@ -1,6 +1,6 @@
 package io.meshkit.domain.query;
 
-import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

@@ -3,14 +3,14 @@ package io.meshkit.domain.query;
 import static io.meshkit.domain.records.ServiceKind.SERVICE;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.LabelSelector;
 import io.meshkit.domain.services.Instance;
 import io.meshkit.domain.services.Place;
 import io.meshkit.domain.services.Resolution;
 import io.meshkit.domain.services.ServiceFindings;
 import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.domain.services.ServiceSources;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetServiceRequest;
 import io.meshkit.v1.GetServiceResponse;

@@ -1,7 +1,7 @@
 package io.meshkit.domain.query;
 
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.query.SortFields.Field;
+import io.meshkit.domain.validation.Check;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,9 +3,9 @@ package io.meshkit.domain.query;
 import static io.meshkit.domain.records.PeerKind.PEER;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetVersionsRequest;

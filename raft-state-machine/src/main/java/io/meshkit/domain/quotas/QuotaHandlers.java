@@ -3,10 +3,10 @@ package io.meshkit.domain.quotas;
 import static io.meshkit.domain.records.NamespaceQuotaKind.NAMESPACE_QUOTA;
 import static io.meshkit.domain.records.NamespaceQuotaKind.OTHERS;
 
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.DeleteQuotaRequest;
 import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.PutQuotaRequest;

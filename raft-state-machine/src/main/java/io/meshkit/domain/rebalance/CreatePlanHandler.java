@@ -5,15 +5,15 @@ import static io.meshkit.domain.records.ShardKind.SHARD;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.ownership.Owners;
 import io.meshkit.domain.records.RebalancePlanKind;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.CreateRebalancePlanRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RebalanceMove;

@@ -2,9 +2,9 @@ package io.meshkit.domain.rebalance;
 
 import static io.meshkit.domain.records.PeerKind.PEER;
 
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.peers.PeerDuties;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

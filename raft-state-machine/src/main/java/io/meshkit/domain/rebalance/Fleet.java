@@ -2,17 +2,17 @@ package io.meshkit.domain.rebalance;
 
 import static io.meshkit.domain.records.PeerKind.PEER;
 
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.LabelSelector;
-import io.meshkit.domain.kernel.Tables;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.ownership.Owners;
 import io.meshkit.domain.placement.Candidate;
 import io.meshkit.domain.placement.PlacementLabels;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.records.WorkerKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.LabelSelector;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

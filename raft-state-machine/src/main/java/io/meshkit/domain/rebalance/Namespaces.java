@@ -2,11 +2,11 @@ package io.meshkit.domain.rebalance;
 
 import static io.meshkit.domain.records.PeerKind.PEER;
 
-import io.meshkit.domain.kernel.RowKeys;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.RebalancePlanKind;
 import io.meshkit.domain.records.RebalancePolicyKind;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyReader;
 import io.meshkit.storage.KeyWriter;

@@ -4,10 +4,10 @@ import static io.meshkit.domain.records.ShardKind.SHARD;
 
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.StateRows;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.ownership.Owners;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;

@@ -1,9 +1,9 @@
 package io.meshkit.domain.rebalance;
 
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Tables;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.records.RebalancePlanKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

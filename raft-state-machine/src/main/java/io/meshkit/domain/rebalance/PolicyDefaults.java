@@ -1,7 +1,7 @@
 package io.meshkit.domain.rebalance;
 
 import com.google.protobuf.Duration;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.RebalanceMode;
 import io.meshkit.v1.RebalancePolicy;
 import org.jspecify.annotations.Nullable;

@@ -3,13 +3,13 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.records.RebalancePolicyKind.REBALANCE_POLICY;
 
 import com.google.protobuf.Duration;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.LabelSelector;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.placement.PlacementStrategies;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.DeleteRebalancePolicyRequest;
 import io.meshkit.v1.OwnerSource;
 import io.meshkit.v1.PutRebalancePolicyRequest;

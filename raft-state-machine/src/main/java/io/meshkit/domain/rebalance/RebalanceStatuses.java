@@ -1,7 +1,7 @@
 package io.meshkit.domain.rebalance;
 
 import io.meshkit.domain.kernel.StateRows;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;

@@ -3,10 +3,10 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.records.PeerKind.PEER;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.ownership.Owners;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AdvanceRebalancePlanRequest;
 import io.meshkit.v1.BalanceShardsRequest;

@@ -3,13 +3,13 @@ package io.meshkit.domain.rebalance;
 import static io.meshkit.domain.records.RebalancePlanKind.REBALANCE_PLAN;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RebalanceMove;
 import io.meshkit.v1.RebalancePlan;

@@ -1,7 +1,7 @@
 package io.meshkit.domain.rebalance;
 
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.MaintenanceWindow;
 import java.time.DayOfWeek;
 import java.time.Instant;

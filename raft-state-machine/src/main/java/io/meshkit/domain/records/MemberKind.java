@@ -1,10 +1,10 @@
 package io.meshkit.domain.records;
 
 import com.google.protobuf.Parser;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.kernel.RowKeys;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.v1.QuorumMemberRecord;
 import io.meshkit.v1.RecordMeta;

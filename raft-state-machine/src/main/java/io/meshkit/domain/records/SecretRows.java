@@ -1,9 +1,9 @@
 package io.meshkit.domain.records;
 
 import com.google.protobuf.ByteString;
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Tables;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

@@ -1,7 +1,7 @@
 package io.meshkit.domain.replication;
 
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CopiedRecord;

@@ -2,9 +2,9 @@ package io.meshkit.domain.replication;
 
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.ErrorDetail;

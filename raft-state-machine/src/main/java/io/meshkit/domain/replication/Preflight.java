@@ -3,8 +3,8 @@ package io.meshkit.domain.replication;
 import static io.meshkit.domain.records.ClusterKind.CLUSTER;
 
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.Failover;

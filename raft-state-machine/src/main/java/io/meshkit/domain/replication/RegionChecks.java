@@ -1,12 +1,12 @@
 package io.meshkit.domain.replication;
 
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.ReplicatedScope;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.Region;

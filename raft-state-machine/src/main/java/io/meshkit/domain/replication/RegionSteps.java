@@ -1,8 +1,8 @@
 package io.meshkit.domain.replication;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Times;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.Failover;
 import io.meshkit.v1.FailoverStep;

@@ -2,14 +2,14 @@ package io.meshkit.domain.replication;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.records.ReplicationKind;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PreflightCheck;
 import io.meshkit.v1.Region;

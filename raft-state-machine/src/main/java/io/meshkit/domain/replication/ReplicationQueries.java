@@ -2,12 +2,12 @@ package io.meshkit.domain.replication;
 
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.Errors;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.query.QueryHandler;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

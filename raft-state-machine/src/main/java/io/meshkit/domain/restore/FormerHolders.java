@@ -2,9 +2,9 @@ package io.meshkit.domain.restore;
 
 import com.google.protobuf.Duration;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.LeasePauses;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipCandidate;
 import io.meshkit.v1.RegistryRecord;

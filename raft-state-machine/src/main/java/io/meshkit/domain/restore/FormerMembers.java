@@ -1,12 +1,12 @@
 package io.meshkit.domain.restore;
 
 import io.meshkit.domain.bootstrap.SpiffeIds;
-import io.meshkit.domain.kernel.Bytes;
 import io.meshkit.domain.kernel.CommandContext;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.query.MemberRows;
 import io.meshkit.domain.records.MemberKind;
 import io.meshkit.domain.records.RevocationKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.QuorumMemberRecord;
 import io.meshkit.v1.Revocation;

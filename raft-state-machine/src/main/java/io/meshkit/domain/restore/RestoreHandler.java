@@ -1,10 +1,8 @@
 package io.meshkit.domain.restore;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.FencingFloor;
 import io.meshkit.domain.kernel.LeasePauses;
@@ -12,9 +10,11 @@ import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RegionContext;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Restoration;
-import io.meshkit.domain.kernel.Times;
-import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.records.PeerKind;
+import io.meshkit.domain.rows.Tokens;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RegistryRecord;

@@ -1,6 +1,6 @@
 package io.meshkit.domain.services;
 
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceFindingKind;
 import io.meshkit.v1.ServiceSubset;

@@ -1,8 +1,8 @@
 package io.meshkit.domain.services;
 
 import io.meshkit.api.PeerFitness;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.LabelSelector;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.Service;

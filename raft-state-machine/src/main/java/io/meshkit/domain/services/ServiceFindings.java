@@ -7,7 +7,7 @@ import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_OVERLAP;
 import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_SUBSET_GAP;
 import static io.meshkit.v1.ServiceFindingKind.SERVICE_FINDING_KIND_UNROUTED_SHARDS;
 
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceFinding;
 import io.meshkit.v1.ServiceFindingKind;

@@ -2,12 +2,12 @@ package io.meshkit.domain.services;
 
 import static io.meshkit.domain.records.ServiceKind.SERVICE;
 
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.LabelSelector;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.DeleteServiceRequest;
 import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.Service;

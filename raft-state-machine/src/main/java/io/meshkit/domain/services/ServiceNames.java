@@ -1,8 +1,8 @@
 package io.meshkit.domain.services;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import java.util.regex.Pattern;
 

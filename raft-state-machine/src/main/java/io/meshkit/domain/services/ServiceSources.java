@@ -3,13 +3,13 @@ package io.meshkit.domain.services;
 import static io.meshkit.domain.records.ServiceKind.SERVICE;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.DomainLimits;
 import io.meshkit.domain.kernel.RecordKind;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.ClusterKind;
 import io.meshkit.domain.records.PeerKind;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;

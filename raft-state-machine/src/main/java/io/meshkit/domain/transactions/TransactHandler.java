@@ -2,15 +2,15 @@ package io.meshkit.domain.transactions;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Errors;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.RecordHandler.Step;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;

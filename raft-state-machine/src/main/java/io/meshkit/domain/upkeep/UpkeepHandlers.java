@@ -1,12 +1,12 @@
 package io.meshkit.domain.upkeep;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Check;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Reply;
-import io.meshkit.domain.kernel.Tokens;
 import io.meshkit.domain.policies.ExpiredApprovals;
+import io.meshkit.domain.rows.Tokens;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;

@@ -3,7 +3,7 @@ package io.meshkit.raft.election;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
-import io.meshkit.raft.TermQuorum;
+import io.meshkit.raft.reads.TermQuorum;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -63,7 +63,7 @@ public final class LeaderWatch {
      * What the member knows at one moment.
      *
      * @param votes    whether it is a follower and a voter
-     * @param voters   as {@link io.meshkit.raft.Leadership#voters}
+     * @param voters   as {@link io.meshkit.raft.reads.Leadership#voters}
      * @param logTerm  term of its last log entry, −1 without one
      * @param logIndex index of that entry
      */

@@ -1,7 +1,7 @@
 package io.meshkit.raft.identity;
 
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.TermQuorum;
+import io.meshkit.raft.reads.TermQuorum;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;

@@ -1,8 +1,8 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.raft.AppendException;
-import io.meshkit.raft.EntryLog;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.writes.AppendException;
+import io.meshkit.raft.writes.EntryLog;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.LogEntry;
 import java.io.IOException;

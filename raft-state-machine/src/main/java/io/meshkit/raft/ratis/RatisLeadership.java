@@ -2,9 +2,9 @@ package io.meshkit.raft.ratis;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Errors;
-import io.meshkit.raft.Leadership;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.reads.Leadership;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -2,6 +2,8 @@ package io.meshkit.domain.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
-import io.meshkit.raft.ReadBarrier;
+import io.meshkit.raft.reads.ReadBarrier;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -2,8 +2,8 @@ package io.meshkit.server.access;
 
 import com.google.protobuf.Timestamp;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.DeniedAttempt;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -1,6 +1,6 @@
 package io.meshkit.server.access;
 
-import io.meshkit.server.reload.Pause;
+import io.meshkit.server.clock.Pause;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 

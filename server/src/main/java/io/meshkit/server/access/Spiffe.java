@@ -1,6 +1,6 @@
 package io.meshkit.server.access;
 
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

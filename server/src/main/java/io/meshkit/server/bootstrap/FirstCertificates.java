@@ -1,7 +1,7 @@
 package io.meshkit.server.bootstrap;
 
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.v1.MemberIdentity;
 import io.meshkit.v1.WorkloadCertificate;

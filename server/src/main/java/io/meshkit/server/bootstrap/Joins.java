@@ -6,7 +6,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.AccessResolver;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.Minting.Minted;

@@ -8,7 +8,7 @@ import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;

@@ -6,7 +6,6 @@ import static io.meshkit.server.config.Setting.text;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import io.meshkit.domain.access.AccessChecks;
-import io.meshkit.server.jwt.JwtRules;
 import java.net.URI;
 import java.util.List;
 import java.util.Set;

@@ -3,7 +3,6 @@ package io.meshkit.server.config;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.SnapshotPolicy;
-import io.meshkit.server.jwt.JwtRules;
 import io.meshkit.storage.rocksdb.RocksDbOptions;
 import io.omnirelay.transport.ClientCertificates;
 import io.omnirelay.transport.http3.Http3Options;

@@ -4,7 +4,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
-import io.meshkit.server.reload.Pause;
+import io.meshkit.server.clock.Pause;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;

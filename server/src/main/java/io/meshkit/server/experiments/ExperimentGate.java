@@ -4,8 +4,8 @@ import static io.meshkit.domain.records.ExperimentKind.EXPERIMENT;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.experiments.ExperimentHandlers;
-import io.meshkit.domain.kernel.Check;
-import io.meshkit.domain.kernel.Errors;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.verbs.Minting;
 import io.meshkit.server.verbs.NodeVerbs;

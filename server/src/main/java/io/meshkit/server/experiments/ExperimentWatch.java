@@ -6,7 +6,7 @@ import static io.meshkit.v1.ExperimentState.EXPERIMENT_STATE_RUNNING;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.verbs.leader.LeaderProposals;

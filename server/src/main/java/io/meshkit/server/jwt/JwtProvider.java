@@ -15,6 +15,7 @@ import com.nimbusds.jwt.SignedJWT;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.server.access.AuthenticationProvider;
 import io.meshkit.server.access.Presented;
+import io.meshkit.server.config.JwtRules;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

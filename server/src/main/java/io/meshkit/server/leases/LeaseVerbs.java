@@ -4,7 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.VerbRule;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.NodeVerbs;

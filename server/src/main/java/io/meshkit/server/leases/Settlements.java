@@ -1,7 +1,7 @@
 package io.meshkit.server.leases;
 
 import io.meshkit.api.RequestIds;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.LeaseStep;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.SettleLeasesRequest;

@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.domain.Applied;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.server.observe.Buckets;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RebalancePlan;

@@ -3,7 +3,7 @@ package io.meshkit.server.reload;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.server.access.DenialRecorder;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.server.access.DenialRecorder;
+import io.meshkit.server.clock.Pause;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ConfigLoader;
 import io.meshkit.server.config.ConfigSources;

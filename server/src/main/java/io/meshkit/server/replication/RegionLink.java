@@ -5,7 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.Reply;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.ExchangeRegionStateRequest;
 import io.meshkit.v1.ExchangeRegionStateResponse;

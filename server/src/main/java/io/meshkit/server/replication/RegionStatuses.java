@@ -1,6 +1,6 @@
 package io.meshkit.server.replication;
 
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;

@@ -1,7 +1,7 @@
 package io.meshkit.server.verbs;
 
 import com.google.protobuf.Message;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;

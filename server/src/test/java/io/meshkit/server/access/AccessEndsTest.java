@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.v1.AccessToken;
 import io.meshkit.v1.Binding;

@@ -3,7 +3,7 @@ package io.meshkit.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.DeniedAttempt;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

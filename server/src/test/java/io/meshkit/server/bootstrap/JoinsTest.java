@@ -9,7 +9,7 @@ import io.meshkit.api.PossessionProof;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.kernel.Caller;
-import io.meshkit.domain.kernel.Times;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.Minting.Minted;

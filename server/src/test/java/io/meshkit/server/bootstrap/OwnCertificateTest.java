@@ -10,7 +10,7 @@ import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
-import io.meshkit.server.node.MemberRecords;
+import io.meshkit.server.internode.MemberRecords;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.leader.LeaderEvents;

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.meshkit.domain.kernel.Tokens;
+import io.meshkit.domain.rows.Tokens;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;

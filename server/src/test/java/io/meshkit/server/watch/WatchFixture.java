@@ -7,7 +7,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.domain.kernel.Journal;
-import io.meshkit.domain.kernel.Tokens;
+import io.meshkit.domain.rows.Tokens;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.access.Rights;

@@ -14,7 +14,7 @@ import io.envoyproxy.envoy.extensions.filters.http.router.v3.Router;
 import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager;
 import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
 import io.envoyproxy.pgv.validate.Validate;
-import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.rows.Bytes;
 import java.util.List;
 
 /** Holds a resource to the rules that Envoy's protos state for their fields: what is required, lengths and ranges. */

@@ -5,7 +5,7 @@ import io.meshkit.bench.run.loop.Bulk;
 import io.meshkit.bench.run.watch.WatchSample;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.IntStream;

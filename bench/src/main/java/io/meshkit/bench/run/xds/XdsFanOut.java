@@ -15,7 +15,7 @@ import io.meshkit.bench.run.quorum.CpuMeter;
 import io.meshkit.bench.run.quorum.OneNode;
 import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.domain.kernel.Bytes;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;

@@ -3,7 +3,7 @@ package io.meshkit.server.verbs.capacity;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.DomainLimits;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DirectorySize;

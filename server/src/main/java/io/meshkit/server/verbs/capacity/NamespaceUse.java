@@ -3,10 +3,10 @@ package io.meshkit.server.verbs.capacity;
 import static io.meshkit.domain.records.NamespaceQuotaKind.NAMESPACE_QUOTA;
 import static io.meshkit.domain.records.NamespaceQuotaKind.OTHERS;
 
-import io.meshkit.domain.kernel.Bytes;
-import io.meshkit.domain.kernel.DomainLimits;
-import io.meshkit.domain.kernel.Tables;
 import io.meshkit.domain.records.NamespaceCounts;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.storage.Keys;

@@ -2,7 +2,7 @@ package io.meshkit.server.verbs.leader;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
-import io.meshkit.raft.SharedRounds;
+import io.meshkit.raft.reads.SharedRounds;
 import io.meshkit.server.verbs.waiting.Waits;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,0 +1,41 @@
+package io.omnirelay.cli.common;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Endpoint;
+import io.omnirelay.cli.output.ErrorPrinter;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** For what each node has of its own: all of them are asked, or the one of {@code --node}. */
+public record EveryNode(GlobalOptions global, Streams streams) {
+    /** Asks each node, and shows the answers and errors. Returns the exit code of the first error, else 0. */
+    public <Q extends Message, R extends Message> int ask(
+            MethodDescriptor<Q, R> method, Q request, Consumer<List<R>> show) {
+        int exitCode = 0;
+        List<R> answers = new ArrayList<>();
+        try (Session session = Session.ofOneRegion(global, streams)) {
+            if (global.node() != null) {
+                show.accept(List.of(session.call(method, request)));
+                return 0;
+            }
+            for (Endpoint endpoint : session.client().endpoints()) {
+                try {
+                    answers.add(session.client()
+                            .call(method, request, session.settings().withNode(endpoint.node())));
+                } catch (RegistryException e) {
+                    int code = ErrorPrinter.print(e.detail(), global.format() == Format.JSON, streams);
+                    exitCode = exitCode == 0 ? code : exitCode;
+                }
+            }
+        }
+        if (!answers.isEmpty()) {
+            show.accept(answers);
+        }
+        return exitCode;
+    }
+}

@@ -1,0 +1,73 @@
+package io.omnirelay.cli.common;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.FieldMask;
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.RecordMeta;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the update mask of a record: the fields that it sets, and those named on the command line. */
+public final class Masks {
+    private static final Set<String> OWN_VERBS = Set.of("state", "admin_state", "quarantined", "status", "lease");
+
+    private final TreeSet<String> paths = new TreeSet<>();
+
+    /** Starts with every field that the record sets, except its id. */
+    public Masks(Message record) {
+        for (FieldDescriptor field : record.getAllFields().keySet()) {
+            if (field.getName().equals("meta")) {
+                RecordMeta meta = (RecordMeta) record.getField(field);
+                add("meta.labels", meta.getLabelsCount() > 0 ? meta : null);
+                add("meta.annotations", meta.getAnnotationsCount() > 0 ? meta : null);
+            } else if (!field.getName().equals("id")) {
+                paths.add(field.getName());
+            }
+        }
+    }
+
+    /** The fields that differ, except the id and those with verbs of their own. */
+    public static FieldMask ofDifference(Message wanted, Message held) {
+        FieldMask.Builder mask = FieldMask.newBuilder();
+        for (FieldDescriptor field : wanted.getDescriptorForType().getFields()) {
+            if (wanted.getField(field).equals(held.getField(field)) || OWN_VERBS.contains(field.getName())) {
+                continue;
+            }
+            if (!field.getName().equals("meta")) {
+                mask.addPaths(field.getName());
+                continue;
+            }
+            RecordMeta after = (RecordMeta) wanted.getField(field);
+            RecordMeta before = (RecordMeta) held.getField(field);
+            if (!after.getLabelsMap().equals(before.getLabelsMap())) {
+                mask.addPaths("meta.labels");
+            }
+            if (!after.getAnnotationsMap().equals(before.getAnnotationsMap())) {
+                mask.addPaths("meta.annotations");
+            }
+        }
+        return mask.build();
+    }
+
+    /** Adds the path if its option was given. */
+    public Masks add(String path, @Nullable Object given) {
+        if (given != null) {
+            paths.add(path);
+        }
+        return this;
+    }
+
+    /**
+     * @throws RegistryException INVALID_REQUEST if nothing would change
+     */
+    public FieldMask build() {
+        if (paths.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "nothing to update", "Name at least one field, or a --file.");
+        }
+        return FieldMask.newBuilder().addAllPaths(paths).build();
+    }
+}

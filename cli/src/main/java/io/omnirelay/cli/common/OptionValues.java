@@ -1,0 +1,40 @@
+package io.omnirelay.cli.common;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import java.time.Duration;
+
+/** Parses the values of options, and reports invalid ones. */
+public final class OptionValues {
+    /** Longer than any duration that the registry accepts, and short enough for a clock that counts nanoseconds. */
+    private static final Duration DURATION_MAX = Duration.ofDays(10_000);
+
+    private OptionValues() {}
+
+    /** {@code 500ms}, {@code 10s}, {@code 2m}, {@code 12h}, {@code 30d}; a bare number is seconds. */
+    public static Duration duration(String option, String text) {
+        java.util.regex.Matcher matcher =
+                java.util.regex.Pattern.compile("(\\d{1,9})(ms|s|m|h|d)?").matcher(text);
+        if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
+            throw invalid(option, text, "a time such as 500ms, 10s, 2m, 12h or 30d");
+        }
+        long number = Long.parseLong(matcher.group(1));
+        String unit = matcher.group(2) == null ? "s" : matcher.group(2);
+        Duration duration = switch (unit) {
+            case "ms" -> Duration.ofMillis(number);
+            case "m" -> Duration.ofMinutes(number);
+            case "h" -> Duration.ofHours(number);
+            case "d" -> Duration.ofDays(number);
+            default -> Duration.ofSeconds(number);
+        };
+        if (duration.compareTo(DURATION_MAX) > 0) {
+            throw invalid(option, text, "at most " + DURATION_MAX.toDays() + "d");
+        }
+        return duration;
+    }
+
+    public static RegistryException invalid(String option, String value, String wanted) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST, option + ": '" + value + "' does not fit", "Give " + wanted + ".");
+    }
+}

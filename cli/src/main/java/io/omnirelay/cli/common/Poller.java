@@ -1,0 +1,121 @@
+package io.omnirelay.cli.common;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks the registry again and again until something has come to pass, and shows what it waits for.
+ *
+ * <p>It outlasts elections. It gives up after the time limit, or without one when nothing has changed for a while.
+ * Thread: one, except for {@link #stop}.
+ */
+public final class Poller {
+    /** Without a limit: so long nothing may change. A script would else wait for ever for something that nobody does. */
+    private static final Duration UNCHANGED_MAX = Duration.ofMinutes(5);
+
+    private static final long TICK_MS = 250;
+
+    /**
+     * What is still missing.
+     *
+     * @param shown as progress
+     * @param said  in the error, if it stays so
+     */
+    public record Missing(String shown, String said) {}
+
+    private final CountDownLatch stopped = new CountDownLatch(1);
+    private final Progress progress;
+    private final @Nullable Duration limit;
+
+    public Poller(Streams streams, @Nullable Duration limit) {
+        this.progress = new Progress(streams);
+        this.limit = limit;
+    }
+
+    /** Ends the waiting soon. Thread: any. */
+    public void stop() {
+        stopped.countDown();
+        // Whoever stops it has something to say.
+        progress.clear();
+    }
+
+    /** Makes room for a line that stays. */
+    void clearLine() {
+        progress.clear();
+    }
+
+    public boolean isStopped() {
+        return stopped.getCount() == 0;
+    }
+
+    /**
+     * Waits until nothing is missing.
+     *
+     * @param question asks the registry; empty: nothing is missing
+     * @return false if it was stopped before
+     * @throws RegistryException PRECONDITION_FAILED if it takes too long, or what the question throws
+     */
+    public boolean await(Supplier<Optional<Missing>> question) {
+        long begunNanos = System.nanoTime();
+        long changedNanos = begunNanos;
+        String last = "";
+        try {
+            while (!isStopped()) {
+                Optional<Missing> missing = ask(question);
+                if (missing.isEmpty()) {
+                    return true;
+                }
+                if (isStopped()) {
+                    return false;
+                }
+                progress.show(missing.get().shown());
+                long now = System.nanoTime();
+                if (!missing.get().shown().equals(last)) {
+                    last = missing.get().shown();
+                    changedNanos = now;
+                }
+                long waited = now - (limit == null ? changedNanos : begunNanos);
+                if (waited >= (limit == null ? UNCHANGED_MAX : limit).toNanos()) {
+                    throw late(missing.get(), Duration.ofNanos(waited));
+                }
+                var unused = stopped.await(TICK_MS, TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            progress.clear();
+        }
+        return false;
+    }
+
+    private static Optional<Missing> ask(Supplier<Optional<Missing>> question) {
+        try {
+            return question.get();
+        } catch (RegistryException e) {
+            if (!e.code().retryable()) {
+                throw e;
+            }
+            String trouble = "no answer, trying again: " + e.detail().getMessage();
+            return Optional.of(new Missing(trouble, trouble));
+        }
+    }
+
+    private RegistryException late(Missing missing, Duration waited) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                (limit == null ? "nothing has changed for " : "not done after ")
+                        + Names.of(Durations.fromMillis(waited.toMillis())) + ": "
+                        + missing.said(),
+                "It goes on without this command. To wait again, repeat it, with a longer --timeout if need be.");
+    }
+}

@@ -1,0 +1,95 @@
+package io.omnirelay.cli.common;
+
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.WhoAmIRequest;
+import io.meshkit.v1.WhoAmIResponse;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Streams;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry's time. Relative times in options and in output use this clock: that of the caller's machine may be off,
+ * and the registry compares with its own.
+ *
+ * <p>Fetched once, when a time is first needed. Thread: one.
+ */
+public final class RegistryClock {
+    /** A smaller difference is not reported. */
+    private static final Duration NOTED = Duration.ofSeconds(30);
+
+    private static final String LENGTH = "\\d+[a-z]+";
+
+    private final Session session;
+    private final Streams streams;
+    /** How far the registry's clock is ahead of this machine's. */
+    private @Nullable Duration ahead;
+
+    RegistryClock(Session session, Streams streams) {
+        this.session = session;
+        this.streams = streams;
+    }
+
+    /** An RFC 3339 time, or a duration from now. */
+    public Timestamp time(String option, String text) {
+        return text.matches(LENGTH) ? in(OptionValues.duration(option, text)) : fixed(option, text, "from now");
+    }
+
+    /** An RFC 3339 time, or a duration before now. */
+    public Timestamp past(String option, String text) {
+        return text.matches(LENGTH) ? in(OptionValues.duration(option, text).negated()) : fixed(option, text, "ago");
+    }
+
+    /** The time after this duration; a negative one gives a past time. */
+    public Timestamp in(Duration duration) {
+        return Timestamps.fromMillis(nowMs() + duration.toMillis());
+    }
+
+    /** Unix ms. */
+    public long nowMs() {
+        if (ahead == null) {
+            ahead = compare();
+        }
+        return Instant.now().plus(ahead).toEpochMilli();
+    }
+
+    private Duration compare() {
+        Instant asked = Instant.now();
+        WhoAmIResponse answer = session.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
+        Instant answered = Instant.now();
+        if (!answer.hasTime()) {
+            // A node of an earlier version, which does not report its time.
+            return Duration.ZERO;
+        }
+        Instant theirs = Instant.ofEpochMilli(Timestamps.toMillis(answer.getTime()));
+        Duration difference = theirs.isBefore(asked)
+                ? Duration.between(asked, theirs)
+                : theirs.isAfter(answered) ? Duration.between(answered, theirs) : Duration.ZERO;
+        if (difference.abs().compareTo(NOTED) > 0) {
+            streams.err()
+                    .println("note: the clock of this machine is "
+                            + Names.of(Durations.fromMillis(difference.abs().toMillis()))
+                            + (difference.isNegative() ? " ahead of" : " behind") + " that of " + answer.getNode()
+                            + ": times count from the registry's");
+        }
+        return difference;
+    }
+
+    private static Timestamp fixed(String option, String text, String side) {
+        try {
+            Instant time = Instant.parse(text);
+            return Timestamp.newBuilder()
+                    .setSeconds(time.getEpochSecond())
+                    .setNanos(time.getNano())
+                    .build();
+        } catch (DateTimeException e) {
+            throw OptionValues.invalid(
+                    option, text, "a time such as 2027-01-31T12:00:00Z, or how long " + side + ", such as 12h");
+        }
+    }
+}

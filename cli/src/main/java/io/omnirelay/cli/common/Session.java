@@ -1,0 +1,208 @@
+package io.omnirelay.cli.common;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.MeshKitClientBuilder;
+import io.meshkit.client.TransportMode;
+import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.output.Streams;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import org.jspecify.annotations.Nullable;
+
+/** One command's connection to the quorum that its options name. Connects with the first call. */
+public final class Session implements AutoCloseable {
+    private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+
+    private final GlobalOptions global;
+    private final Streams streams;
+    private final CallSettings settings;
+    private final ClientContext context;
+    private final MeshKitClient client;
+    private final RegistryClock clock;
+
+    private Session(
+            GlobalOptions global,
+            Streams streams,
+            CallSettings settings,
+            ClientContext context,
+            boolean followsPrimary) {
+        this.global = global;
+        this.streams = streams;
+        this.settings = settings;
+        this.context = context;
+        this.client = connect(global, streams, settings, context, followsPrimary);
+        this.clock = new RegistryClock(this, streams);
+    }
+
+    /**
+     * @throws RegistryException INVALID_REQUEST if there is no context, or it is invalid
+     */
+    public static Session open(GlobalOptions global, Streams streams) {
+        return open(global, streams, TIMEOUT_DEFAULT);
+    }
+
+    public static Session open(GlobalOptions global, Streams streams, Duration timeoutDefault) {
+        return open(global, streams, timeoutDefault, global.context(), true);
+    }
+
+    /** A session whose calls stay with the named quorum, even if another region is the primary. */
+    public static Session ofOneRegion(GlobalOptions global, Streams streams) {
+        return ofOneRegion(global, streams, TIMEOUT_DEFAULT);
+    }
+
+    public static Session ofOneRegion(GlobalOptions global, Streams streams, Duration timeoutDefault) {
+        return open(global, streams, timeoutDefault, global.context(), false);
+    }
+
+    /** @param context a client.yaml or its directory, instead of the one that the options name */
+    public static Session ofOneRegion(GlobalOptions global, Streams streams, Path context) {
+        return open(global, streams, TIMEOUT_DEFAULT, context.toString(), false);
+    }
+
+    private static Session open(
+            GlobalOptions global,
+            Streams streams,
+            Duration timeoutDefault,
+            @Nullable String named,
+            boolean followsPrimary) {
+        CallSettings settings = global.settings(timeoutDefault);
+        ContextResolver meant = ContextResolver.of(named, streams);
+        ClientContext context = load(meant.readable());
+        meant.tell(streams);
+        context.ambiguity().ifPresent(which -> {
+            Quiet.CONTEXT.setLevel(Level.OFF);
+            streams.err().println("note: " + which);
+        });
+        return new Session(global, streams, settings, context, followsPrimary);
+    }
+
+    /** Silences SDK logs of what the command reports itself; held here, as unreferenced loggers are forgotten. */
+    private static final class Quiet {
+        static final Logger CONTEXT = Logger.getLogger(ClientContext.class.getName());
+    }
+
+    /** Relative paths in the file are resolved against its directory, or that of the file that it links to. */
+    public static ClientContext load(Path file) {
+        ClientContext context = ClientContext.load(file);
+        Path ca = context.ca();
+        if (ca != null && !Files.exists(ca) && Files.isSymbolicLink(file)) {
+            try {
+                return ClientContext.load(file.toRealPath());
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        }
+        return context;
+    }
+
+    private static MeshKitClient connect(
+            GlobalOptions global,
+            Streams streams,
+            CallSettings settings,
+            ClientContext context,
+            boolean followsPrimary) {
+        MeshKitClientBuilder builder = context.toBuilder()
+                .settings(settings)
+                .followPrimary(followsPrimary)
+                .transport(global.transport(streams.environment(), context.transport()));
+        if (global.verbose()) {
+            builder.onCall(new CallTrace(streams)::print);
+        }
+        return builder.build();
+    }
+
+    /** A client for other nodes of the same quorum; the caller closes it. */
+    public MeshKitClient connect(List<Endpoint> endpoints) {
+        return connect(global, streams, settings, contextAt(endpoints), false);
+    }
+
+    /** A session with another region, by the same credential; the caller closes it. */
+    public Session at(List<Endpoint> endpoints) {
+        return new Session(global, streams, settings.withNode(null), contextAt(endpoints), false);
+    }
+
+    private ClientContext contextAt(List<Endpoint> endpoints) {
+        return new ClientContext(
+                context.name(),
+                context.clusterId(),
+                endpoints,
+                context.ca(),
+                context.certificate(),
+                context.key(),
+                context.tokenFile(),
+                context.transport());
+    }
+
+    /** A client for the same nodes that uses this transport only; the caller closes it. */
+    public MeshKitClient over(TransportMode transport) {
+        return context.toBuilder()
+                .settings(settings)
+                .followPrimary(false)
+                .transport(transport)
+                .build();
+    }
+
+    public ClientContext context() {
+        return context;
+    }
+
+    public MeshKitClient client() {
+        return client;
+    }
+
+    /** The clock that the registry decides by. */
+    public RegistryClock clock() {
+        return clock;
+    }
+
+    public CallSettings settings() {
+        return settings;
+    }
+
+    /** Calls a read or a node verb with the requested consistency. */
+    public <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {
+        return client.call(method, reading(request), settings);
+    }
+
+    /** Calls a mutation with the given options. */
+    public <Q extends Message, R extends Message> R call(
+            MethodDescriptor<Q, R> method, Q request, MutationOptions options) {
+        return call(method, with(request, "options", () -> options));
+    }
+
+    /** The list request with the requested consistency. */
+    public <Q extends Message> Q reading(Q request) {
+        return with(request, "read", global::read);
+    }
+
+    @SuppressWarnings("unchecked") // A message's builder builds a message of the same type.
+    private static <Q extends Message> Q with(Q request, String name, Supplier<Message> given) {
+        @Nullable FieldDescriptor field = request.getDescriptorForType().findFieldByName(name);
+        if (field == null) {
+            return request;
+        }
+        Message value = given.get();
+        return value.equals(value.getDefaultInstanceForType())
+                ? request
+                : (Q) request.toBuilder().setField(field, value).build();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}

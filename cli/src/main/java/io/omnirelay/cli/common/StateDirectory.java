@@ -1,0 +1,92 @@
+package io.omnirelay.cli.common;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.output.FileTrouble;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Where the command keeps what it must remember between calls: {@code context} names the client.yaml of the quorum that
+ * was started last, and {@code sessions/} the one that each terminal session has started last.
+ *
+ * @param path {@code $OMNIRELAY_STATE_DIR}, or {@code ~/.omnirelay}
+ */
+public record StateDirectory(Path path) {
+
+    public static StateDirectory of(Map<String, String> environment) {
+        String named = environment.getOrDefault("OMNIRELAY_STATE_DIR", "");
+        return new StateDirectory(
+                named.isEmpty()
+                        ? Path.of(System.getProperty("user.home"), ".omnirelay")
+                        : Path.of(named).toAbsolutePath().normalize());
+    }
+
+    /** The directory for a quorum that is started without one. */
+    public Path defaultQuorum() {
+        return path.resolve("quorum");
+    }
+
+    /** The directory for regions that are started without one. */
+    public Path defaultRegions() {
+        return path.resolve("regions");
+    }
+
+    /** The client.yaml of the quorum that this session, or else this user, started last, if it still exists. */
+    public @Nullable Path rememberedContext() {
+        return TerminalSession.name()
+                .flatMap(session -> read(sessions().resolve(session)))
+                .or(() -> read(path.resolve("context")))
+                .orElse(null);
+    }
+
+    private Path sessions() {
+        return path.resolve("sessions");
+    }
+
+    private static Optional<Path> read(Path file) {
+        try {
+            return Files.exists(file)
+                    ? Optional.of(Path.of(Files.readString(file).strip())).filter(Files::exists)
+                    : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    public void rememberContext(Path context) {
+        String line = context.toAbsolutePath() + "\n";
+        try {
+            SecretFiles.createDirectories(path);
+            SecretFiles.write(path.resolve("context"), line);
+            Optional<String> session = TerminalSession.name();
+            if (session.isPresent()) {
+                SecretFiles.createDirectories(sessions());
+                SecretFiles.write(sessions().resolve(session.get()), line);
+                forgetEndedSessions();
+            }
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INTERNAL,
+                    "cannot write to the state directory " + path + ": " + FileTrouble.reason(e),
+                    "Name a directory that can be written with OMNIRELAY_STATE_DIR.",
+                    e);
+        }
+    }
+
+    private void forgetEndedSessions() throws IOException {
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(sessions())) {
+            for (Path session : all) {
+                if (!TerminalSession.isThere(session.getFileName().toString())) {
+                    Files.deleteIfExists(session);
+                }
+            }
+        }
+    }
+}

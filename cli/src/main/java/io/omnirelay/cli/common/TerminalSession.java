@@ -1,0 +1,41 @@
+package io.omnirelay.cli.common;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** The session that this process belongs to: a terminal window or a login. Known on Linux only. */
+final class TerminalSession {
+    /** Index of the session in /proc/PID/stat, counted after the command's name in brackets. */
+    private static final int SESSION = 3;
+
+    private static final int STARTED = 19;
+
+    private TerminalSession() {}
+
+    /** A name that no other session has had since the machine started; empty if the session is unknown. */
+    static Optional<String> name() {
+        return stat("self").flatMap(own -> named(own[SESSION]));
+    }
+
+    /** Whether the first process of that session is still running. */
+    static boolean isThere(String name) {
+        return named(name.replaceFirst("-.*", "")).filter(name::equals).isPresent();
+    }
+
+    private static Optional<String> named(String session) {
+        return stat(session).map(leader -> session + "-" + leader[STARTED]);
+    }
+
+    private static Optional<String[]> stat(String process) {
+        try {
+            String stat = Files.readString(Path.of("/proc", process, "stat"), StandardCharsets.ISO_8859_1);
+            String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ");
+            return fields.length > STARTED ? Optional.of(fields) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package io.omnirelay.cli.common;
+
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.Durations;
+import io.omnirelay.cli.file.MessageReader;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Streams;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Converts typed text into values of a request. */
+public final class Texts {
+    private Texts() {}
+
+    /** The text; empty if the option was not given. */
+    public static String of(@Nullable String given) {
+        return given == null ? "" : given;
+    }
+
+    public static List<String> of(@Nullable List<String> given) {
+        return given == null ? List.of() : given;
+    }
+
+    /** The numbers of enum values given by name. */
+    public static List<Integer> numbers(EnumDescriptor type, @Nullable List<String> given) {
+        return of(given).stream()
+                .map(text -> Names.parse(type, text).getNumber())
+                .toList();
+    }
+
+    /** A duration as people write it, for example 30s. */
+    public static Duration duration(String option, String text) {
+        return Durations.fromMillis(OptionValues.duration(option, text).toMillis());
+    }
+
+    /** Merges a file with one message into the builder, if one was given. */
+    public static void merge(@Nullable String file, Message.Builder into, Streams streams) {
+        if (file == null) {
+            return;
+        }
+        MessageReader.readFile(file, streams.in(), into);
+    }
+}

@@ -1,0 +1,144 @@
+package io.omnirelay.cli.mesh.access;
+
+import com.google.protobuf.Message;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.AccessToken;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.CanIRequest;
+import io.meshkit.v1.CanIResponse;
+import io.meshkit.v1.ListBindingsRequest;
+import io.meshkit.v1.ListTokensRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RevokeAccessRequest;
+import io.meshkit.v1.RevokeTokenRequest;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.AccessTexts;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.util.List;
+import java.util.TreeSet;
+
+/** All access of one principal, and all principals that may do one thing. */
+final class HolderCommands {
+    private final MeshCommand mesh;
+
+    HolderCommands(MeshCommand mesh) {
+        this.mesh = mesh;
+    }
+
+    private static List<Binding> bindings(MeshKitClient client, String principal) {
+        return client.access()
+                .bindings(
+                        ListBindingsRequest.newBuilder().setPrincipal(principal).build())
+                .toList();
+    }
+
+    private static List<AccessToken> tokens(MeshKitClient client, String principal) {
+        return client.access()
+                .tokens(ListTokensRequest.newBuilder().setPrincipal(principal).build())
+                .toList();
+    }
+
+    /** Shows the bindings that name the principal, and its tokens. */
+    int show(String principal) {
+        try (Session session = mesh.session()) {
+            List<Binding> bindings = bindings(session.client(), principal);
+            List<AccessToken> tokens = tokens(session.client(), principal);
+            if (mesh.global().format() == Format.TABLE) {
+                print(AccessTexts.BINDINGS, bindings);
+                print(AccessTexts.TOKENS, tokens);
+            } else {
+                String json = "{\n  \"principal\": " + Json.quote(principal) + ",\n  \"bindings\": " + array(bindings)
+                        + ",\n  \"tokens\": " + array(tokens) + "\n}";
+                mesh.streams().out().print(mesh.global().format() == Format.JSON ? json + "\n" : Json.yaml(json));
+            }
+        }
+        return 0;
+    }
+
+    private static String array(List<? extends Message> records) {
+        return "[" + String.join(", ", records.stream().map(Json::of).toList()) + "]";
+    }
+
+    private <E> void print(Table<E> table, List<E> rows) {
+        Table<E>.Printer printer = table.printer(mesh.streams());
+        rows.forEach(printer::add);
+        printer.finish();
+    }
+
+    /** Revokes bindings first: after that, its tokens give no access. */
+    int end(String principal, boolean force, MutationFlags flags) {
+        Streams streams = mesh.streams();
+        flags.confirm("end all access of", principal, streams);
+        // These are several mutations, which cannot share a request id.
+        MutationOptions options = flags.options().toBuilder().clearRequestId().build();
+        try (Session session = mesh.session()) {
+            List<Binding> bindings = bindings(session.client(), principal);
+            for (Binding binding : bindings) {
+                session.call(
+                        AccessServiceGrpc.getRevokeAccessMethod(),
+                        RevokeAccessRequest.newBuilder()
+                                .setId(binding.getId())
+                                .setForce(force)
+                                .build(),
+                        options);
+            }
+            List<AccessToken> tokens = tokens(session.client(), principal);
+            for (AccessToken token : tokens) {
+                session.call(
+                        AccessServiceGrpc.getRevokeTokenMethod(),
+                        RevokeTokenRequest.newBuilder()
+                                .setId(token.getId())
+                                .setForce(force)
+                                .build(),
+                        options);
+            }
+            streams.out()
+                    .println((flags.changesNothing() ? "dry run, would revoke " : "revoked ") + bindings.size()
+                            + " bindings and " + tokens.size() + " tokens of " + principal);
+        }
+        return 0;
+    }
+
+    /** Asks the registry about every principal and group that has a binding. */
+    int who(CanIRequest question) {
+        try (Session session = mesh.session()) {
+            TreeSet<String> allowed = new TreeSet<>();
+            TreeSet<String> asked = new TreeSet<>();
+            session.client()
+                    .access()
+                    .bindings(ListBindingsRequest.getDefaultInstance())
+                    .forEach(binding -> {
+                        String subject = binding.hasGroup() ? "group " + binding.getGroup() : binding.getPrincipal();
+                        if (asked.add(subject) && may(session, binding, question)) {
+                            allowed.add(subject);
+                        }
+                    });
+            if (mesh.global().format() == Format.TABLE) {
+                allowed.forEach(mesh.streams().out()::println);
+            } else {
+                String json = "{\"allowed\": ["
+                        + String.join(", ", allowed.stream().map(Json::quote).toList()) + "]}";
+                mesh.streams().out().print(mesh.global().format() == Format.JSON ? json + "\n" : Json.yaml(json));
+            }
+        }
+        return 0;
+    }
+
+    /** For a group, asks about a member that is in no other group and has no bindings of its own. */
+    private static boolean may(Session session, Binding binding, CanIRequest question) {
+        CanIRequest.Builder request = question.toBuilder();
+        if (binding.hasGroup()) {
+            request.setPrincipal("somebody of " + binding.getGroup()).addGroups(binding.getGroup());
+        } else {
+            request.setPrincipal(binding.getPrincipal());
+        }
+        CanIResponse answer = session.call(AccessServiceGrpc.getCanIMethod(), request.build());
+        return answer.getAllowed();
+    }
+}

@@ -1,0 +1,126 @@
+package io.omnirelay.cli.mesh.access;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh access restore}: restores an administrator's access for those who own the machines. */
+@Command(
+        name = "restore",
+        description = {
+            "Makes a new administrator when nobody can administer the registry any more.",
+            "Needs no access to the registry, but the machine of the node that leads, and there the user who runs the node,",
+            "or root. If you do not know which node leads, run it on one machine after the other."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:The token that was printed is an administrator's.", "6:No node that leads has looked here."})
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class RestoreCommand implements Callable<Integer> {
+    private static final int TOKEN_BYTES = 32;
+    private static final long LOOK_MS = 100;
+
+    @ParentCommand
+    AccessCommand access;
+
+    @Parameters(
+            paramLabel = "ACCESS-FILE",
+            description =
+                    "What access.file names in the node's server.yaml; of `quorum up` access.yaml in its directory.")
+    Path accessFile;
+
+    @Option(
+            names = "--principal",
+            paramLabel = "PRINCIPAL",
+            description = "Who the administrator is. Default: ${DEFAULT-VALUE}.")
+    String principal = "restored-admin";
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "How long the node may take. Default: ${DEFAULT-VALUE}.")
+    String wait = "30s";
+
+    @Override
+    public Integer call() {
+        long waitMs = OptionValues.duration("--wait", wait).toMillis();
+        byte[] random = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(random);
+        String token = "mkr_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        Path directory = accessFile.toAbsolutePath().getParent();
+        Path request = accessFile.toAbsolutePath().resolveSibling(accessFile.getFileName() + ".restore");
+        try {
+            if (directory == null || !Files.isDirectory(directory)) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "there is no directory for " + accessFile,
+                        "Name what access.file says in the node's server.yaml.");
+            }
+            SecretFiles.write(
+                    request,
+                    "principals:\n  - {name: \"" + principal + "\", scopes: [mesh.admin], token-sha256: "
+                            + sha256(token) + "}\n");
+            // If root writes the file, the node must still be able to read it.
+            Files.setOwner(request, Files.getOwner(Files.exists(accessFile) ? accessFile : directory));
+            Path refused = request.resolveSibling(request.getFileName() + ".refused");
+            Files.deleteIfExists(refused);
+            if (!isTaken(request, waitMs) || Files.exists(refused)) {
+                Files.deleteIfExists(request);
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "no node that leads has read " + request + " within "
+                                + Duration.ofMillis(waitMs).toSeconds() + " s",
+                        "Run it on the machine of the leader, or on one after the other. The node's log says why a file was"
+                                + " refused.");
+            }
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot write " + request + ": " + e,
+                    "Run it as the user who runs the node, or as root.",
+                    e);
+        }
+        access.mesh.streams().out().println(principal + " is an administrator. Its token, shown this once: " + token);
+        return 0;
+    }
+
+    private static boolean isTaken(Path request, long waitMs) {
+        long end = System.nanoTime() + waitMs * 1_000_000;
+        while (Files.exists(request)) {
+            if (System.nanoTime() - end > 0) {
+                return false;
+            }
+            try {
+                Thread.sleep(LOOK_MS);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static String sha256(String text) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,304 @@
+package io.omnirelay.cli.mesh.access;
+
+import com.google.protobuf.Timestamp;
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.meshkit.options.Scope;
+import io.meshkit.v1.AccessServiceGrpc;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.IssueTokenRequest;
+import io.meshkit.v1.IssueTokenResponse;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Permission;
+import io.meshkit.v1.PutRoleRequest;
+import io.meshkit.v1.RevokeTokenRequest;
+import io.meshkit.v1.Role;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.QuorumLevel;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.SecretOnce;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh access grant}: everything that a team needs, at once. */
+@Command(
+        name = "grant",
+        description = {
+            "Gives a team its access: binds it, issues a token, and writes the files by which it connects.",
+            "Of several of --namespace, --cluster and --config each holds. For anything finer: bindings grant, tokens issue."
+        })
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class TeamCommand implements Callable<Integer> {
+    /** The usual purposes of a team's access. */
+    enum Job {
+        operator("mesh.operate", Duration.ofDays(30)),
+        reader("mesh.read", Duration.ofDays(30)),
+        ci("mesh.operate", Duration.ofHours(12)),
+        auditor("auditor", Duration.ofDays(30)),
+        worker("mesh.operate", Duration.ofDays(30)),
+        service("mesh.operate", Duration.ofDays(30));
+
+        private final String role;
+        private final Duration life;
+
+        Job(String role, Duration life) {
+            this.role = role;
+            this.life = life;
+        }
+    }
+
+    /** Sees who did what, but not the contents of records. */
+    private static final Role AUDITOR = Role.newBuilder()
+            .setName("auditor")
+            .setDescription("reads the audit history, not what the records hold")
+            .addPermissions(Permission.newBuilder()
+                    .setScope(Scope.SCOPE_READ)
+                    .addAllVerbs(List.of("CountAudit", "ListAuditHeads")))
+            .build();
+
+    @ParentCommand
+    AccessCommand access;
+
+    @Parameters(paramLabel = "PRINCIPAL", description = "What the team is called in the audit history.")
+    String principal;
+
+    @Option(
+            names = "--as",
+            paramLabel = "JOB",
+            required = true,
+            description =
+                    "operator (mesh.operate), reader (mesh.read), ci (as operator, for 12h), auditor, worker (owns and"
+                            + " routes to the shards of --namespace) or service (registers in --role, and finds other services).")
+    Job job;
+
+    @Mixin
+    BindingScope scope = new BindingScope();
+
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            split = ",",
+            description =
+                    "The peer role in which a service registers. For a worker, only if it registers as a service too.")
+    @Nullable
+    List<String> roles;
+
+    @Option(
+            names = "--calls",
+            paramLabel = "ROLE",
+            split = ",",
+            description = "The roles that a service or worker may discover besides its own. Default: all for a service,"
+                    + " none for a worker.")
+    @Nullable
+    List<String> calls;
+
+    @Option(
+            names = "--for",
+            paramLabel = "TIME",
+            description = "Until when all of it holds: 1s to 366d. Default: 30d; of ci 12h.")
+    @Nullable
+    String life;
+
+    @Option(
+            names = "--context-out",
+            paramLabel = "DIR",
+            required = true,
+            description = "Where client.yaml, the token and the CA go, for the team alone to read.")
+    Path directory;
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
+    String reason = "";
+
+    @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
+    String ticket = "";
+
+    @Override
+    public Integer call() {
+        checkOptions();
+        Duration holds = life == null ? job.life : OptionValues.duration("--for", life);
+        ClientContext own = Session.load(ContextResolver.of(access.mesh.global().context(), access.mesh.streams())
+                .readable());
+        Path target = directory.toAbsolutePath().normalize();
+        Path token = target.resolve("token");
+        try (Session session = access.mesh.session()) {
+            List<Binding> bindings = bindings(session);
+            prepare(target, own);
+            bind(session, bindings, holds);
+            IssueTokenResponse issued = session.call(
+                    AccessServiceGrpc.getIssueTokenMethod(),
+                    IssueTokenRequest.newBuilder()
+                            .setPrincipal(principal)
+                            .setTtl(Durations.fromMillis(holds.toMillis()))
+                            .setDescription("access grant --as " + job)
+                            .build(),
+                    options());
+            try {
+                SecretFiles.write(token, issued.getSecret() + "\n");
+            } catch (IOException e) {
+                session.call(
+                        AccessServiceGrpc.getRevokeTokenMethod(),
+                        RevokeTokenRequest.newBuilder()
+                                .setId(issued.getToken().getId())
+                                .build(),
+                        SecretOnce.UNSEEN);
+                throw unwritable(e);
+            }
+            access.mesh
+                    .streams()
+                    .out()
+                    .println(principal + " may connect until "
+                            + Timestamps.toString(issued.getToken().getExpiresAt()) + ": omnirelay mesh --context "
+                            + target);
+        }
+        return 0;
+    }
+
+    private MutationOptions options() {
+        return MutationOptions.newBuilder()
+                .setReason(reason)
+                .setChangeTicket(ticket)
+                .build();
+    }
+
+    /** Writes every file but the secret first, so that no access is granted that nobody could use. */
+    private void prepare(Path target, ClientContext own) {
+        Path ownCa = own.ca();
+        Path ca = ownCa == null ? null : target.resolve("ca.pem");
+        try {
+            SecretFiles.createDirectories(target);
+            if (ca != null && ownCa != null) {
+                SecretFiles.write(ca, Files.readString(ownCa));
+            }
+            ClientContext theirs = new ClientContext(
+                    principal,
+                    own.clusterId(),
+                    own.endpoints(),
+                    ca,
+                    null,
+                    null,
+                    target.resolve("token"),
+                    own.transport());
+            SecretFiles.write(target.resolve("client.yaml"), theirs.toYaml(target));
+        } catch (IOException e) {
+            throw unwritable(e);
+        }
+    }
+
+    private RegistryException unwritable(IOException e) {
+        return RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "cannot write to " + directory + ": " + e,
+                "Name a directory of your own.",
+                e);
+    }
+
+    private boolean isApplication() {
+        return job == Job.worker || job == Job.service;
+    }
+
+    private void checkOptions() {
+        if (!isApplication() && (roles != null || calls != null)) {
+            throw misused("--role and --calls are for --as service and --as worker", "Leave them out.");
+        }
+        if (job == Job.worker && scope.namespaces == null) {
+            throw misused("--as worker needs --namespace", "Name the namespace whose shards it owns.");
+        }
+        if (job == Job.service && roles == null) {
+            throw misused("--as service needs --role", "Name the peer role in which it registers.");
+        }
+        if (job == Job.service && scope.namespaces != null) {
+            throw misused(
+                    "--as service takes no --namespace", "For a service that owns shards, use --as worker --role.");
+        }
+        if (isApplication() && scope.clusters != null) {
+            throw misused("--as " + job + " takes no --cluster", "For finer rights, use: mesh access bindings grant.");
+        }
+    }
+
+    private static RegistryException misused(String message, String hint) {
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
+    }
+
+    private List<Binding> bindings(Session session) {
+        if (isApplication()) {
+            QuorumLevel.requirePeerRoles(session, "--as " + job);
+            return ofApplication();
+        }
+        List<Binding> bindings = new ArrayList<>(TeamBindings.team(job.role, scope));
+        // Workers are peers, which a namespace does not cover.
+        if (scope.namespaces != null && job != Job.auditor && QuorumLevel.hasPeerRoles(session)) {
+            bindings.add(TeamBindings.discoverWorkers());
+            if (job != Job.reader) {
+                bindings.add(TeamBindings.registerWorkers(scope.namespaces));
+            }
+        }
+        return bindings;
+    }
+
+    private List<Binding> ofApplication() {
+        List<Binding> bindings = new ArrayList<>();
+        if (scope.namespaces != null) {
+            bindings.add(TeamBindings.own(scope.namespaces));
+            bindings.add(roles == null ? TeamBindings.registerWorkers(scope.namespaces) : TeamBindings.register(roles));
+            bindings.add(TeamBindings.discoverWorkers());
+        } else {
+            bindings.add(TeamBindings.register(Texts.of(roles)));
+        }
+        List<String> visible = Stream.concat(Texts.of(roles).stream(), Texts.of(calls).stream())
+                .distinct()
+                .toList();
+        if (job == Job.service && calls == null) {
+            bindings.add(TeamBindings.discover(List.of()));
+        } else if (!visible.isEmpty()) {
+            bindings.add(TeamBindings.discover(visible));
+        }
+        if (scope.configs != null) {
+            bindings.add(TeamBindings.readConfig(scope.configs));
+        }
+        return bindings;
+    }
+
+    private void bind(Session session, List<Binding> bindings, Duration holds) {
+        if (job == Job.auditor) {
+            session.call(
+                    AccessServiceGrpc.getPutRoleMethod(),
+                    PutRoleRequest.newBuilder().setRole(AUDITOR).build(),
+                    options());
+        }
+        Timestamp expiresAt = session.clock().in(holds);
+        for (Binding binding : bindings) {
+            bind(
+                    session,
+                    binding.toBuilder()
+                            .setPrincipal(principal)
+                            .setExpiresAt(expiresAt)
+                            .build());
+        }
+    }
+
+    private void bind(Session session, Binding binding) {
+        session.call(
+                AccessServiceGrpc.getGrantAccessMethod(),
+                GrantAccessRequest.newBuilder().setBinding(binding).build(),
+                options());
+    }
+}

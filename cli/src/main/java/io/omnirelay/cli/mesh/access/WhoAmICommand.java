@@ -1,0 +1,28 @@
+package io.omnirelay.cli.mesh.access;
+
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.WhoAmIRequest;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.tables.AccessTexts;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh whoami}. */
+@Command(name = "whoami", description = "Shows as whom the quorum knows you, and what you may do.")
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+@IgnoredOptions("--consistency")
+public final class WhoAmICommand implements Callable<Integer> {
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Override
+    public Integer call() {
+        return mesh.view(
+                QuorumServiceGrpc.getWhoAmIMethod(),
+                WhoAmIRequest.getDefaultInstance(),
+                me -> AccessTexts.whoAmI(me, mesh.streams()));
+    }
+}

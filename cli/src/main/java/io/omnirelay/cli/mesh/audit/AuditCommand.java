@@ -1,0 +1,214 @@
+package io.omnirelay.cli.mesh.audit;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.CountAuditResponse;
+import io.meshkit.v1.GetAuditEntryRequest;
+import io.meshkit.v1.GetAuditEntryResponse;
+import io.meshkit.v1.ListAuditHeadsRequest;
+import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.PageRequest;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.ops.audit.AuditVerification;
+import io.omnirelay.cli.ops.audit.AuditWalk;
+import io.omnirelay.cli.output.Details;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.OutputFile;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh audit}. */
+@Command(
+        name = "audit",
+        description = "Who changed what, when and why.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class AuditCommand {
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Command(
+            description = {
+                "Lists entries, oldest first: changes, and attempts that were refused, gathered.",
+                "--actor and --verb find both."
+            })
+    int list(
+            @Mixin ListFlags flags,
+            @Option(names = "--actor", paramLabel = "PRINCIPAL") @Nullable String actor,
+            @Option(
+                            names = "--kind",
+                            paramLabel = "KIND",
+                            description =
+                                    "peer, cluster, shard, config, leadership, role, binding, token, join_token, certificate, revocation, issuing_policy, member, action_policy, approval, namespace_quota, worker, rebalance_policy, rebalance_plan, service, experiment or replication.")
+                    @Nullable
+                    String kind,
+            @Option(
+                            names = "--name",
+                            paramLabel = "NAME",
+                            description = "With --kind: the record; of a shard namespace/shard.")
+                    @Nullable
+                    String name,
+            @Option(names = "--verb", paramLabel = "VERB", description = "For example CordonPeer.") @Nullable
+                    String verb,
+            @Option(names = "--request-id", paramLabel = "ID") @Nullable String requestId,
+            @Option(names = "--ticket", paramLabel = "TICKET") @Nullable String ticket,
+            @Option(names = "--from", paramLabel = "REVISION", description = "Inclusive.") long from,
+            @Option(names = "--to", paramLabel = "REVISION", description = "Inclusive.") long to,
+            @Mixin AuditPeriod period,
+            @Option(names = "--descending", description = "Newest first.") boolean descending,
+            @Option(
+                            names = "--heads",
+                            description = "Without what the records hold, for who may see no more: the role auditor.")
+                    boolean heads) {
+        try (Session session = mesh.sessionOfOneRegion()) {
+            ListAuditRequest request = ListAuditRequest.newBuilder()
+                    .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                    .setActor(Texts.of(actor))
+                    .setKind(Texts.of(kind))
+                    .setName(Texts.of(name))
+                    .setVerb(Texts.of(verb))
+                    .setRequestId(Texts.of(requestId))
+                    .setChangeTicket(Texts.of(ticket))
+                    .setFromRevision(from)
+                    .setToRevision(to)
+                    .setDescending(descending)
+                    .mergeFrom(period.filter(session.clock()))
+                    .build();
+            if (heads) {
+                mesh.list(
+                        session,
+                        AuditServiceGrpc.getListAuditHeadsMethod(),
+                        heads(request),
+                        AuditEntry.class,
+                        Tables.AUDIT,
+                        flags);
+            } else {
+                mesh.list(
+                        session, AuditServiceGrpc.getListAuditMethod(), request, AuditEntry.class, Tables.AUDIT, flags);
+            }
+        }
+        return 0;
+    }
+
+    /** The fields of both are the same. */
+    private static ListAuditHeadsRequest heads(ListAuditRequest request) {
+        try {
+            return ListAuditHeadsRequest.parseFrom(request.toByteString());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("the two audit lists differ", e);
+        }
+    }
+
+    @Command(description = "Shows one entry, with the records before and after.")
+    int get(@Parameters(paramLabel = "REVISION", description = "The revision of the change.") long revision) {
+        return mesh.show(
+                AuditServiceGrpc.getGetAuditEntryMethod(),
+                GetAuditEntryRequest.newBuilder().setRevision(revision).build(),
+                GetAuditEntryResponse::getEntry);
+    }
+
+    @Command(description = "Counts the entries that are kept.")
+    int count() {
+        try (Session session = mesh.session()) {
+            CountAuditResponse count = AuditWalk.total(new AuditWalk(session).count());
+            mesh.print(
+                    count, () -> Details.print(count.toBuilder().clearReadInfo().build(), mesh.streams()));
+        }
+        return 0;
+    }
+
+    @Command(
+            description = {
+                "Recomputes the hash chain of the entries that are kept, and compares it with what every node says.",
+                "With --node: with what that node says."
+            },
+            exitCodeListHeading = "Exit codes:%n",
+            exitCodeList = {
+                "0:Every entry follows the one before, and all nodes agree.",
+                "1:An entry or a node's hash does not fit.",
+                "9:A node did not answer; everything else fits."
+            })
+    int verify(
+            @Option(
+                            names = "--after",
+                            paramLabel = "REVISION=HASH",
+                            description = "Begin behind this revision, of which a verification before has told the"
+                                    + " hash. Default: with the oldest entry.")
+                    @Nullable
+                    String after) {
+        AuditVerification.Link link = after == null ? null : AuditVerification.Link.parse("--after", after);
+        try (Session session = mesh.sessionOfOneRegion()) {
+            AuditVerification.Verified verified =
+                    new AuditVerification(session).run(link, mesh.global().node());
+            AuditReport.show(verified, mesh.global().format(), mesh.streams());
+            return verified.allAnswered() ? 0 : ErrorCode.NO_QUORUM.exitCode();
+        }
+    }
+
+    @Command(
+            description = {
+                "Writes entries as JSON, one a line, oldest first.",
+                "Up to what is there when it begins; the hash chain is over their binary form: see verify."
+            })
+    int export(
+            @Option(names = "--from", paramLabel = "REVISION", description = "Inclusive. Default: the oldest kept.")
+                    long from,
+            @Option(names = "--to", paramLabel = "REVISION", description = "Inclusive. Default: the newest.") long to,
+            @Mixin AuditPeriod period,
+            @Option(
+                            names = {"-o", "--file"},
+                            paramLabel = "FILE",
+                            description = "Where to write. Default: standard output.")
+                    @Nullable
+                    Path file) {
+        if (mesh.global().format() == Format.YAML) {
+            throw OptionValues.invalid("--output", "yaml", "json or nothing: an export is lines of JSON");
+        }
+        if (from < 0 || to < 0 || (to > 0 && from > to)) {
+            throw OptionValues.invalid("--from", from + ", --to: '" + to, "revisions ≥ 1, from ≤ to");
+        }
+        try (Session session = mesh.sessionOfOneRegion()) {
+            AuditWalk walk = new AuditWalk(session);
+            CountAuditResponse count = walk.count();
+            long newest = AuditWalk.newest(count);
+            if (to > newest) {
+                throw OptionValues.invalid("--to", Long.toString(to), "a revision up to " + newest);
+            }
+            AuditWalk.Revisions within = walk.within(period.filter(session.clock()), count);
+            long first = from == 0 ? within.from() : Math.max(from, within.from());
+            long last = to == 0 ? within.to() : Math.min(to, within.to());
+            if (file == null) {
+                lines(walk, first, last, period, mesh.streams().out());
+                return 0;
+            }
+            OutputFile.write(file, out -> lines(walk, first, last, period, out));
+        }
+        return 0;
+    }
+
+    /** Ends early when nobody reads any more. */
+    private static void lines(AuditWalk walk, long from, long to, AuditPeriod period, PrintStream out) {
+        walk.each(from, to, entry -> {
+            if (period.isWanted(entry)) {
+                out.println(Json.line(entry));
+            }
+            return !out.checkError();
+        });
+    }
+}

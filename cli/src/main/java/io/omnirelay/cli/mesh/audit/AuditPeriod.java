@@ -1,0 +1,60 @@
+package io.omnirelay.cli.mesh.audit;
+
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuditOutcome;
+import io.meshkit.v1.ListAuditRequest;
+import io.omnirelay.cli.common.RegistryClock;
+import io.omnirelay.cli.output.Names;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options that select audit entries by time and outcome, for lists and exports. */
+final class AuditPeriod {
+    private static final String TIME = "TIME";
+
+    @Option(
+            names = "--since",
+            paramLabel = TIME,
+            description = "Entries of this time or later: 2027-01-31T12:00:00Z, or so long ago: 15m, 12h, 30d.")
+    private @Nullable String since;
+
+    @Option(names = "--until", paramLabel = TIME, description = "Entries before this time; as --since.")
+    private @Nullable String until;
+
+    @Option(
+            names = "--outcome",
+            paramLabel = "OUTCOME",
+            description = "applied: changes alone; denied: refused attempts alone.")
+    private @Nullable String outcome;
+
+    /**
+     * A list request with these conditions only.
+     *
+     * @param clock to resolve relative times
+     */
+    ListAuditRequest filter(RegistryClock clock) {
+        ListAuditRequest.Builder filter = ListAuditRequest.newBuilder().setOutcomeValue(outcome());
+        if (since != null) {
+            filter.setSince(clock.past("--since", since));
+        }
+        if (until != null) {
+            filter.setUntil(clock.past("--until", until));
+        }
+        return filter.build();
+    }
+
+    /** Whether the entry has the requested outcome. */
+    boolean isWanted(AuditEntry entry) {
+        return switch (AuditOutcome.forNumber(outcome())) {
+            case AUDIT_OUTCOME_APPLIED -> entry.getDeniedCount() == 0;
+            case AUDIT_OUTCOME_DENIED -> entry.getDeniedCount() > 0;
+            case AUDIT_OUTCOME_UNSPECIFIED, UNRECOGNIZED -> true;
+        };
+    }
+
+    private int outcome() {
+        return outcome == null
+                ? 0
+                : Names.parse(AuditOutcome.getDescriptor(), outcome).getNumber();
+    }
+}

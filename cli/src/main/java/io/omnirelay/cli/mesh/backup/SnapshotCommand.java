@@ -1,0 +1,270 @@
+package io.omnirelay.cli.mesh.backup;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.backup.SnapshotSaving;
+import io.omnirelay.cli.output.FileTrouble;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.OutputFile;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupCheck;
+import io.omnirelay.cli.snapshot.BackupFile;
+import io.omnirelay.cli.snapshot.BackupFolder;
+import io.omnirelay.cli.snapshot.PointChoice;
+import io.omnirelay.cli.snapshot.SavedHistory;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh snapshot}. */
+@Command(
+        name = "snapshot",
+        description = "Backups of the registry: all records and their history.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class SnapshotCommand {
+    /** Large registries take their time for a step. */
+    static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
+
+    /** A backup that is dated further ahead than this was saved with a wrong clock, so its age is unknown. */
+    private static final Duration CLOCK_SLACK = Duration.ofMinutes(5);
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Command(
+            description = {
+                "Saves the registry while it serves.",
+                "To a file: everything. To a directory: the first time everything, then what has happened"
+                        + " since, and everything again when the last full backup is old or cannot be continued."
+            },
+            footer = {"", "A backup holds the hashes of tokens, but neither tokens nor keys."})
+    int save(
+            @Parameters(
+                            paramLabel = "FILE|DIR",
+                            description = "A directory is made if its name ends with /. - is standard output.")
+                    String name,
+            @Option(
+                            names = "--full-every",
+                            paramLabel = "DURATION",
+                            description =
+                                    "Of a directory: age of the last full backup that asks for another. Default: 7d.")
+                    @Nullable
+                    String fullEvery,
+            @Option(
+                            names = "--keep",
+                            paramLabel = "DURATION",
+                            description = "Of a directory: then remove backups that no revision of this time needs."
+                                    + " Default: remove none.")
+                    @Nullable
+                    String keep,
+            @Option(
+                            names = "--prune-other-histories",
+                            description =
+                                    "With --keep: also remove the last backups of other histories once they are that old.")
+                    boolean pruneOthers,
+            @Option(
+                            names = "--bytes-per-second",
+                            paramLabel = "N",
+                            description = "Read no faster, counted before compression. Default: no limit.")
+                    long bytesPerSecond) {
+        Duration age = fullEvery == null ? Duration.ofDays(7) : OptionValues.duration("--full-every", fullEvery);
+        Duration kept = keep == null ? null : OptionValues.duration("--keep", keep);
+        Path target = Path.of(name);
+        boolean isNewDirectory = name.endsWith("/") && Files.notExists(target);
+        boolean isStandardOutput = target.equals(BackupFolder.STANDARD_STREAM);
+        boolean isDirectory = !isStandardOutput && (isNewDirectory || Files.isDirectory(target));
+        if (!isDirectory && (fullEvery != null || keep != null)) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    (fullEvery != null ? "--full-every" : "--keep") + " needs a directory, and " + target + " is none",
+                    "End its name with / to make it, or leave the option out to save one file.");
+        }
+        if (pruneOthers && kept == null) {
+            throw OptionValues.invalid("--prune-other-histories", "true", "--keep with it");
+        }
+        Streams streams = mesh.streams();
+        if (isStandardOutput && streams.outTerminal()) {
+            throw OptionValues.invalid("FILE|DIR", "-", "a pipe or a file as standard output: a backup is binary");
+        }
+        try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
+            SnapshotSaving saving = new SnapshotSaving(session, mesh.streams(), bytesPerSecond);
+            // The output holds the backup alone, so nothing else is printed.
+            if (isStandardOutput || (target.equals(Path.of("/dev/stdout")) && !streams.outTerminal())) {
+                toStandardOutput(saving, streams.out());
+                return 0;
+            }
+            if (OutputFile.isStream(target)) {
+                OutputFile.write(target, saving::toStream);
+                return 0;
+            }
+            if (isNewDirectory) {
+                makeDirectory(target);
+            }
+            BackupFile saved = isDirectory ? saving.toDirectory(target, age) : saving.toFile(target);
+            if (saved.isUnchanged()) {
+                streams.err().println("nothing has changed since the last backup");
+            } else {
+                SnapshotView.print(List.of(saved), mesh.global().format(), streams);
+            }
+            if (kept != null) {
+                Instant bound = Instant.ofEpochMilli(session.clock().nowMs()).minus(kept);
+                remove(BackupFolder.in(target)
+                        .obsolete(bound, pruneOthers ? saved.header().getHistoryId() : null));
+            }
+        }
+        return 0;
+    }
+
+    private static void toStandardOutput(SnapshotSaving saving, PrintStream out) {
+        try {
+            saving.toStream(out);
+        } catch (UncheckedIOException e) {
+            if (!out.checkError()) {
+                throw e;
+            }
+        }
+        // Other commands ignore a reader that stops early, but a backup is useless without its end.
+        if (out.checkError()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "the backup is incomplete: standard output was closed, or its disk is full",
+                    "Check the program or the file that receives it.");
+        }
+    }
+
+    private static void makeDirectory(Path directory) {
+        try {
+            Files.createDirectory(directory);
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot make " + FileTrouble.of(e),
+                    "Name a directory that exists, or whose parent does.",
+                    e);
+        }
+    }
+
+    private void remove(List<BackupFile> files) {
+        for (BackupFile file : files) {
+            try {
+                Files.deleteIfExists(file.path());
+                mesh.streams().err().println("removed " + file.path());
+            } catch (IOException e) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST, "cannot remove " + FileTrouble.of(e), "The new backup is saved.", e);
+            }
+        }
+    }
+
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+    @Command(description = "Lists the backups that can be restored, and their revisions. Warns of all others.")
+    int list(@Parameters(paramLabel = "FILE|DIR") Path source) {
+        try (BackupFolder folder = open(source)) {
+            List<BackupFile> usable = new ArrayList<>();
+            for (SavedHistory history : folder.histories().reversed()) {
+                for (BackupFile file : history.files()) {
+                    if (!history.isRestorable(file)) {
+                        warn(PointChoice.problem(file));
+                    } else if (!file.isUnchanged()) {
+                        usable.add(file);
+                    }
+                }
+            }
+            folder.unreadable().forEach(problem -> warn(problem.detail().getMessage()));
+            SnapshotView.print(usable, mesh.global().format(), mesh.streams());
+            mesh.streams().err().println("To restore: " + folder.reach() + ".");
+        }
+        return 0;
+    }
+
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+    @Command(
+            description = "Tells how old the newest backup is, and checks that it can be restored; for monitoring.",
+            exitCodeListHeading = "Exit codes:%n",
+            exitCodeList = {"0:It is young enough.", "1:It is older than --max-age, or cannot be restored."})
+    int status(
+            @Parameters(paramLabel = "FILE|DIR") Path source,
+            @Option(names = "--max-age", paramLabel = "DURATION", description = "Default: 1d.") @Nullable
+                    String maxAge) {
+        Duration limit = maxAge == null ? Duration.ofDays(1) : OptionValues.duration("--max-age", maxAge);
+        try (BackupFolder folder = open(source)) {
+            folder.unreadable().forEach(problem -> warn(problem.detail().getMessage()));
+            SavedHistory history = folder.histories().getFirst();
+            BackupFile newest = history.newest();
+            if (!history.isRestorable(newest)) {
+                throw RegistryException.of(
+                        ErrorCode.CORRUPTION,
+                        PointChoice.problem(newest),
+                        "Save a new backup. The others hold " + folder.reach() + ".");
+            }
+            Duration age = Duration.between(newest.time(), Instant.now());
+            printAge(newest, Math.max(0, age.toSeconds()));
+            boolean isAhead = age.plus(CLOCK_SLACK).isNegative();
+            if (isAhead) {
+                warn("the backup is dated " + newest.time() + ", which is in the future: check the clocks");
+            }
+            return isAhead || age.compareTo(limit) > 0 ? 1 : 0;
+        }
+    }
+
+    private void printAge(BackupFile newest, long seconds) {
+        Streams streams = mesh.streams();
+        if (mesh.global().format() == Format.TABLE) {
+            streams.out()
+                    .println(SnapshotView.name(newest) + ": revision " + newest.revision() + ", saved "
+                            + Names.of(Durations.fromSeconds(seconds)) + " ago");
+        } else {
+            Struct fields = SnapshotView.fields(newest)
+                    .putFields("ageSeconds", SnapshotView.number(seconds))
+                    .build();
+            SnapshotView.print(fields, mesh.global().format(), streams);
+        }
+    }
+
+    @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+    @Command(
+            description =
+                    "Checks every backup, rebuilds the records, and compares them with the registry's content hash.",
+            exitCodeListHeading = "Exit codes:%n",
+            exitCodeList = {"0:All is well.", "1:A file is damaged, or the newest backup cannot be restored."})
+    int verify(@Parameters(paramLabel = "FILE|DIR") Path source) {
+        try (BackupFolder folder = open(source)) {
+            List<BackupCheck> checks = BackupCheck.of(folder);
+            checks.forEach(check -> SnapshotView.print(check, mesh.global().format(), mesh.streams()));
+            folder.unreadable()
+                    .forEach(problem -> mesh.streams()
+                            .err()
+                            .println("error: " + Visible.line(problem.detail().getMessage())));
+            return folder.unreadable().isEmpty() && checks.stream().noneMatch(BackupCheck::isFailure) ? 0 : 1;
+        }
+    }
+
+    BackupFolder open(Path source) {
+        return BackupFolder.open(source, mesh.streams().in());
+    }
+
+    private void warn(String text) {
+        mesh.streams().err().println("warning: " + Visible.line(text));
+    }
+}

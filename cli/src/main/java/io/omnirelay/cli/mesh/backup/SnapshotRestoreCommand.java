@@ -1,0 +1,268 @@
+package io.omnirelay.cli.mesh.backup;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.CountAuditRequest;
+import io.meshkit.v1.GetQuorumStatusRequest;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.RestoreBegin;
+import io.meshkit.v1.RestoreResponse;
+import io.meshkit.v1.SnapshotServiceGrpc;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.backup.AccessChanges;
+import io.omnirelay.cli.ops.backup.RecordScan;
+import io.omnirelay.cli.ops.backup.SnapshotRestoring;
+import io.omnirelay.cli.ops.backup.SnapshotSaving;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.OutputFile;
+import io.omnirelay.cli.output.ShellWord;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupFile;
+import io.omnirelay.cli.snapshot.BackupFolder;
+import io.omnirelay.cli.snapshot.PointChoice;
+import io.omnirelay.cli.snapshot.RestorePoint;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh snapshot restore}. */
+@IgnoredOptions("--consistency")
+@Command(
+        name = "restore",
+        description = {
+            "Makes the registry's records what they were at the time of a backup.",
+            "While it runs, the registry answers nobody else. Clients that watch begin anew."
+        },
+        footer = {
+            "",
+            "Tokens, certificates and members stay as they are. The backup's missing roles and bindings are",
+            "added, unless that could undo a revocation. Leaders and workers register again by themselves.",
+            "To rebuild a lost quorum with its credentials: omnirelay quorum recover."
+        })
+@SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
+public final class SnapshotRestoreCommand implements Callable<Integer> {
+    /** From this feature level on, the quorum knows the newer fields of {@link RestoreBegin}. */
+    private static final int RECOVERY_LEVEL = 3;
+
+    @ParentCommand
+    SnapshotCommand snapshot;
+
+    @Parameters(paramLabel = "FILE|DIR", description = "- is standard input.")
+    Path source;
+
+    @Option(names = "--revision", paramLabel = "N", description = "Default: the newest.")
+    @Nullable
+    Long revision;
+
+    @Option(
+            names = "--time",
+            paramLabel = "TIME",
+            description = "The last revision until then: RFC 3339, or how long ago, for example 2h.")
+    @Nullable
+    String time;
+
+    @Option(
+            names = "--history",
+            paramLabel = "ID",
+            description = "Of a directory with several. Default: the newest of this quorum, else the newest.")
+    @Nullable
+    String history;
+
+    @Option(names = "--replace", description = "Also if the registry holds records. They are saved to --former first.")
+    boolean replace;
+
+    @Option(
+            names = "--former",
+            paramLabel = "FILE",
+            description = "Where to. Default: before-restore-TIME.backup in this directory.")
+    @Nullable
+    Path former;
+
+    @Option(
+            names = "--restore-access",
+            description = "Add the backup's roles and bindings even if they may have been revoked since.")
+    boolean restoreAccess;
+
+    @Option(
+            names = "--skip-lease-wait",
+            description = "The backup's leaders and workers have stopped: do not wait for their leases.")
+    boolean skipLeaseWait;
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
+    @Nullable
+    String reason;
+
+    @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
+    @Nullable
+    String ticket;
+
+    @Option(
+            names = "--request-approval",
+            description = "Ask for the approval that a policy wants, instead of changing anything.")
+    boolean requestApproval;
+
+    @Option(
+            names = "--approval",
+            paramLabel = "ID",
+            description = "Under this approval, once it is given. Name the same --revision.")
+    @Nullable
+    String approval;
+
+    @Option(names = "--dry-run", description = "Check the backup, show what it would restore, and change nothing.")
+    boolean dryRun;
+
+    @Override
+    public Integer call() {
+        if (revision != null && time != null) {
+            throw OptionValues.invalid("--time", time, "either --revision or --time");
+        }
+        MeshCommand mesh = snapshot.mesh;
+        try (BackupFolder folder = snapshot.open(source);
+                Session session = Session.ofOneRegion(mesh.global(), mesh.streams(), SnapshotCommand.TIMEOUT_DEFAULT)) {
+            GetQuorumStatusResponse status = session.call(
+                    QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
+            PointChoice choice = new PointChoice(
+                    folder,
+                    history,
+                    status.getClusterId(),
+                    note -> mesh.streams().err().println(Visible.line(note)));
+            RestorePoint point = time != null
+                    ? choice.at(session.clock().past("--time", time))
+                    : revision != null ? choice.at(revision) : choice.newest();
+            point.check();
+            restore(session, status, point);
+        }
+        return 0;
+    }
+
+    private void restore(Session session, GetQuorumStatusResponse status, RestorePoint point) {
+        MeshCommand mesh = snapshot.mesh;
+        Streams streams = mesh.streams();
+        boolean isLevel3 = status.getFeatureLevel() >= RECOVERY_LEVEL;
+        SnapshotRestoring restoring = new SnapshotRestoring(session, streams, point, begin(point, isLevel3), options());
+        boolean accessSkipped = restoring.preview().getAccessSkipped();
+        boolean holdsRecords = restoring.holdsRecords();
+        boolean isLive = holdsRecords || point.clusterId().equals(status.getClusterId());
+        boolean skipsGrants = isLevel3 ? accessSkipped : isLive && !restoreAccess;
+        if (!isLevel3) {
+            streams.err()
+                    .println("warning: below feature level 3, a restore can issue fencing tokens and epochs again."
+                            + " To prevent that, first: omnirelay quorum upgrade finalize");
+        }
+        String when = "as of revision " + point.revision() + ", " + Names.of(point.time());
+        if (dryRun) {
+            streams.out()
+                    .println("dry run, would restore the records " + when
+                            + (holdsRecords && !replace ? "; the registry holds records: they need --replace" : ""));
+            accessChanges(session, point, skipsGrants).forEach(streams.out()::println);
+            return;
+        }
+        if (requestApproval || (holdsRecords && !replace)) {
+            // In the second case the registry refuses, and says how many records it holds.
+            mesh.shown(SnapshotServiceGrpc.getRestoreMethod(), restoring.begin());
+            return;
+        }
+        List<String> access = accessChanges(session, point, skipsGrants);
+        if (holdsRecords) {
+            saveFormer(session);
+        }
+        RestoreResponse answer = restoring.run(skipsGrants);
+        access.forEach(streams.err()::println);
+        if (mesh.global().format() == Format.TABLE) {
+            streams.out()
+                    .println("restored " + answer.getRecords() + " records " + when + "; the registry is at revision "
+                            + answer.getResult().getRevision());
+        } else {
+            mesh.shown(SnapshotServiceGrpc.getRestoreMethod(), answer);
+        }
+    }
+
+    private MutationOptions options() {
+        return MutationOptions.newBuilder()
+                .setReason(Texts.of(reason))
+                .setChangeTicket(Texts.of(ticket))
+                .setRequestApproval(requestApproval)
+                .setApprovalId(Texts.of(approval))
+                .build();
+    }
+
+    private RestoreBegin begin(RestorePoint point, boolean isLevel3) {
+        RestoreBegin.Builder begin = RestoreBegin.newBuilder()
+                .setClusterId(point.clusterId())
+                .setRevision(point.revision())
+                .setTime(point.time())
+                .setReplace(replace);
+        if (isLevel3) {
+            // The newest file knows the highest numbers, whichever revision is restored.
+            BackupFile newest = point.history().newestRestorable().orElse(point.file());
+            begin.setCounters(newest.header().getCounters())
+                    .setRestoreAccess(restoreAccess)
+                    .setSkipLeaseWait(skipLeaseWait)
+                    .setCommand(repetition(point));
+        }
+        return begin.build();
+    }
+
+    /** The command that restores the same point again. */
+    private String repetition(RestorePoint point) {
+        String path = source.equals(BackupFolder.STANDARD_STREAM)
+                ? "-"
+                : source.toAbsolutePath().normalize().toString();
+        return "omnirelay mesh snapshot restore " + Visible.line(ShellWord.of(path)) + " --history "
+                + ShellWord.of(point.history().id()) + " --revision " + point.revision() + " --replace"
+                + (restoreAccess ? " --restore-access" : "") + (skipLeaseWait ? " --skip-lease-wait" : "");
+    }
+
+    private List<String> accessChanges(Session session, RestorePoint point, boolean skipsGrants) {
+        AccessChanges changes = new AccessChanges();
+        try {
+            // Unlike a watch, a read fails at once while another restore keeps the registry closed.
+            var unused = session.client()
+                    .call(
+                            AuditServiceGrpc.getCountAuditMethod(),
+                            CountAuditRequest.getDefaultInstance(),
+                            new CallSettings(session.settings().deadline(), null, false));
+            RecordScan scan = new RecordScan(session, snapshot.mesh.global().node());
+            try (RecordScan.Records present = scan.open(AccessChanges.KINDS)) {
+                present.forEach(changes::present);
+            }
+        } catch (RegistryException e) {
+            return List.of("access: the changes cannot be listed: " + e.detail().getMessage());
+        } catch (RecordScan.Interrupted e) {
+            throw e.reason();
+        }
+        point.records(changes::saved);
+        return changes.describe(skipsGrants);
+    }
+
+    private void saveFormer(Session session) {
+        Path file = former;
+        // Two restores within a second must not share a file.
+        for (long seconds = session.clock().nowMs() / 1000; file == null; seconds++) {
+            Path candidate = Path.of("before-restore-" + seconds + ".backup");
+            file = Files.exists(candidate) ? null : candidate;
+        }
+        SnapshotSaving saving = new SnapshotSaving(session, snapshot.mesh.streams(), 0);
+        if (OutputFile.isStream(file)) {
+            OutputFile.write(file, saving::toStream);
+        } else {
+            saving.toFile(file);
+        }
+        snapshot.mesh.streams().err().println("The records of now are saved in " + file);
+    }
+}

@@ -1,0 +1,95 @@
+package io.omnirelay.cli.mesh.backup;
+
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupCheck;
+import io.omnirelay.cli.snapshot.BackupFile;
+import java.nio.file.Path;
+import java.util.List;
+
+/** Shows backup files: to people as a table, to programs as one object a line or document. */
+final class SnapshotView {
+    private static final Table<BackupFile> FILES = Table.<BackupFile>builder()
+            .name("FILE", SnapshotView::name)
+            .text("KIND", SnapshotView::kind)
+            .number("REVISION", file -> file.header().getRevision())
+            .text("TIME", file -> Names.of(file.header().getTime()))
+            .number("BYTES", BackupFile::sizeBytes)
+            .text("HISTORY", file -> file.header().getHistoryId())
+            .text("QUORUM", file -> file.header().getClusterId())
+            .build();
+
+    private SnapshotView() {}
+
+    static String name(BackupFile file) {
+        return String.valueOf(Path.of(file.name()).getFileName());
+    }
+
+    private static String kind(BackupFile file) {
+        return file.header().getFull() ? "full" : file.isUnchanged() ? "unchanged" : "more";
+    }
+
+    static void print(List<BackupFile> files, Format format, Streams streams) {
+        if (format == Format.TABLE) {
+            FILES.print(files, streams);
+        } else {
+            files.forEach(file -> print(fields(file).build(), format, streams));
+        }
+    }
+
+    static void print(Struct fields, Format format, Streams streams) {
+        if (format == Format.JSON) {
+            streams.out().println(Json.line(fields));
+        } else {
+            streams.out().println("---");
+            streams.out().print(Json.yamlOf(fields));
+        }
+    }
+
+    static Struct.Builder fields(BackupFile file) {
+        return Struct.newBuilder()
+                .putFields("file", text(file.name()))
+                .putFields("kind", text(kind(file)))
+                .putFields("revision", text(Long.toString(file.header().getRevision())))
+                .putFields("time", text(Names.of(file.header().getTime())))
+                .putFields("bytes", number(file.sizeBytes()))
+                .putFields("history", text(file.header().getHistoryId()))
+                .putFields("quorum", text(file.header().getClusterId()));
+    }
+
+    static void print(BackupCheck check, Format format, Streams streams) {
+        BackupFile file = check.file();
+        String problem = check.problem();
+        if (problem != null) {
+            streams.err().println((check.isFailure() ? "error: " : "warning: ") + Visible.line(problem));
+        } else if (format == Format.TABLE) {
+            streams.out()
+                    .println(name(file) + ": whole, " + file.end().getRecords() + " records, "
+                            + file.end().getEntries() + " entries of history"
+                            + (check.isCompared() ? "; the rebuilt records match the content hash" : ""));
+        } else {
+            Struct fields = fields(file)
+                    .putFields("records", number(file.end().getRecords()))
+                    .putFields("entries", number(file.end().getEntries()))
+                    .putFields(
+                            "contentCompared",
+                            Value.newBuilder().setBoolValue(check.isCompared()).build())
+                    .build();
+            print(fields, format, streams);
+        }
+    }
+
+    static Value number(double value) {
+        return Value.newBuilder().setNumberValue(value).build();
+    }
+
+    private static Value text(String value) {
+        return Value.newBuilder().setStringValue(value).build();
+    }
+}

@@ -1,0 +1,36 @@
+package io.omnirelay.cli.mesh.bulk;
+
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.imports.ImportResult.Fate;
+import io.omnirelay.cli.ops.imports.ImportSummary;
+import io.omnirelay.cli.ops.imports.Importer.OnExisting;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh diff}. */
+@Command(
+        name = "diff",
+        description = "Shows what apply would change; changes nothing.",
+        exitCodeListHeading = "Exit codes:%n",
+        exitCodeList = {"0:The registry is what the file says.", "1:It is not.", "2 and more:It could not be found out."
+        })
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class DiffCommand implements Callable<Integer> {
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Mixin
+    RecordsFile file;
+
+    @Mixin
+    ImportFlags flags;
+
+    @Override
+    public Integer call() {
+        ImportSummary summary = flags.run(mesh, file.name(), OnExisting.UPDATE, true, true);
+        boolean differs = summary.of(Fate.CREATED) + summary.of(Fate.CHANGED) > 0;
+        return summary.exitCode() != 0 ? summary.exitCode() : differs ? 1 : 0;
+    }
+}

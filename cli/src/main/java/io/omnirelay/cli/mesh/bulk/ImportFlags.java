@@ -1,0 +1,145 @@
+package io.omnirelay.cli.mesh.bulk;
+
+import io.meshkit.v1.MutationOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.QuorumLevel;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.file.MeshFile;
+import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.imports.ImportResult.Fate;
+import io.omnirelay.cli.ops.imports.ImportRun;
+import io.omnirelay.cli.ops.imports.ImportSummary;
+import io.omnirelay.cli.ops.imports.Importer;
+import io.omnirelay.cli.ops.imports.Importer.OnExisting;
+import io.omnirelay.cli.ops.imports.RecordVerbs;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** Options of every command that compares a file of records with the registry, and their common work. */
+@IgnoredOptions("--consistency")
+final class ImportFlags {
+    private static final Duration RECORD_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
+
+    /** The exit code of a command that Ctrl-C has ended. */
+    private static final int INTERRUPTED = 130;
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "KIND",
+            description = "Records of these kinds only: clusters, peers, shards, config, quotas,"
+                    + " rebalancePolicies, services, roles, bindings, issuingPolicies, policies.")
+    @Nullable
+    List<String> only;
+
+    @Option(
+            names = "--concurrency",
+            paramLabel = "N",
+            description = "Records under way at once, 1–1024. Default: ${DEFAULT-VALUE}.")
+    int concurrency = 32;
+
+    @Option(names = "--import-id", paramLabel = "ID", description = "Identifies the import. Default: a new one.")
+    @Nullable
+    String importId;
+
+    @Option(names = "--reason", paramLabel = "TEXT", description = "For the audit history. Default: import of FILE.")
+    @Nullable
+    String reason;
+
+    @Option(
+            names = "--ticket",
+            paramLabel = "TICKET",
+            description = "The change ticket, which clusters require. Default: import-ID.")
+    @Nullable
+    String ticket;
+
+    /**
+     * Runs the import and reports its results.
+     *
+     * @param file     a name, or "-" for standard input
+     * @param dryRun   only ask the registry what would happen
+     * @param detailed report each record that changes
+     * @return the results of all records
+     */
+    ImportSummary run(MeshCommand mesh, String file, OnExisting onExisting, boolean dryRun, boolean detailed) {
+        if (concurrency < 1 || concurrency > 1024) {
+            throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "1 to 1024");
+        }
+        Streams streams = mesh.streams();
+        Format format = mesh.global().format();
+        String id = importId == null ? UUID.randomUUID().toString() : importId;
+        ImportSummary summary = new ImportSummary();
+        List<String> changes = new ArrayList<>();
+        try (MeshFile records = MeshFile.open(
+                        file, streams.in(), only == null ? EnumSet.allOf(RecordKind.class) : RecordKind.ofKeys(only));
+                Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)) {
+            RecordVerbs verbs = new RecordVerbs(session.client(), session.settings());
+            boolean isFirst = QuorumLevel.isFirst(session, true);
+            Importer importer = new Importer(
+                    verbs,
+                    options(file, id, dryRun),
+                    id,
+                    onExisting,
+                    // Members of the first release would ignore the condition, and replace the record.
+                    !dryRun && !isFirst,
+                    isFirst ? Set.of() : verbs.balancedNamespaces());
+            Progress progress = new Progress(streams);
+            ImportRun run = new ImportRun(importer, concurrency, result -> {
+                summary.add(result);
+                if (detailed && ImportChanges.isChange(result)) {
+                    if (format == Format.TABLE) {
+                        progress.clear();
+                        streams.out().print(ImportChanges.text(result));
+                    } else {
+                        changes.add(ImportChanges.json(result));
+                    }
+                }
+                progress.show(dryRun ? "comparing" : "importing", summary.done(), records.size());
+            });
+            try (Interrupt interrupt = new Interrupt(run::stop, streams, INTERRUPTED)) {
+                run.run(records);
+                summary.left(records.size() - summary.done());
+                progress.clear();
+                report(streams, format, summary, id, dryRun, changes);
+                if (run.isBroken()) {
+                    streams.err()
+                            .println("The import has ended before its time, with "
+                                    + (summary.of(Fate.NOT_TRIED) + summary.of(Fate.UNANSWERED))
+                                    + " records left. To go on, repeat the command with --import-id " + id);
+                }
+            }
+        }
+        return summary;
+    }
+
+    private MutationOptions options(String file, String id, boolean dryRun) {
+        return MutationOptions.newBuilder()
+                .setReason(reason == null ? "import of " + file : reason)
+                .setChangeTicket(ticket == null ? "import-" + id : ticket)
+                .setDryRun(dryRun)
+                .build();
+    }
+
+    private static void report(
+            Streams streams, Format format, ImportSummary summary, String id, boolean dryRun, List<String> changes) {
+        if (format == Format.TABLE) {
+            streams.out().println(summary.text(id, dryRun));
+        } else {
+            String json = summary.json(id, dryRun, changes);
+            streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.omnirelay.cli.mesh.clusters;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ChangeKind;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterServiceGrpc;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.CreateClusterRequest;
+import io.meshkit.v1.DeleteClusterRequest;
+import io.meshkit.v1.DemoteClusterRequest;
+import io.meshkit.v1.GetClusterRequest;
+import io.meshkit.v1.GetClusterResponse;
+import io.meshkit.v1.ListClustersRequest;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.PromoteClusterRequest;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.UpdateClusterRequest;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.SortFlag;
+import io.omnirelay.cli.mesh.WatchFlag;
+import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.watch.Watched;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh clusters}. */
+@Command(
+        name = "clusters",
+        description = "The clusters of the mesh.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class ClustersCommand {
+    private static final String ID = "The cluster's id.";
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    /** Options of promote and demote. */
+    static final class FailoverFlags {
+        @Option(names = "--emergency", description = "Not planned: recorded as an emergency.")
+        boolean emergency;
+
+        @Option(
+                names = "--expected-epoch",
+                paramLabel = "N",
+                description = "Refuse unless this is the mesh's failover epoch.")
+        long expectedEpoch;
+
+        ChangeKind kind() {
+            return emergency ? ChangeKind.CHANGE_KIND_EMERGENCY : ChangeKind.CHANGE_KIND_PLANNED;
+        }
+    }
+
+    @Command(description = "Lists clusters in order of id.")
+    int list(
+            @Mixin ListFlags flags,
+            @Mixin SortFlag sort,
+            @Mixin WatchFlag watch,
+            @Option(
+                            names = {"-l", "--selector"},
+                            paramLabel = "SELECTOR",
+                            description = "By labels: key=value, key!=value, key, !key, joined by commas.")
+                    @Nullable
+                    String selector,
+            @Option(
+                            names = "--state",
+                            paramLabel = "STATE",
+                            split = ",",
+                            description = "active, passive, draining, maintenance.")
+                    @Nullable
+                    List<String> states,
+            @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search) {
+        ListClustersRequest request = ListClustersRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                .setOrderBy(sort.by)
+                .setLabelSelector(Texts.of(selector))
+                .addAllStatesValue(Texts.numbers(ClusterState.getDescriptor(), states))
+                .setRegion(Texts.of(region))
+                .setSearch(Texts.of(search))
+                .build();
+        if (watch.on) {
+            return mesh.watch(request, Watched.CLUSTERS, flags);
+        }
+        return mesh.list(ClusterServiceGrpc.getListClustersMethod(), request, Cluster.class, Tables.CLUSTERS, flags);
+    }
+
+    @Command(description = "Shows one cluster.")
+    int get(@Parameters(paramLabel = "ID", description = ID) String id) {
+        return mesh.show(
+                ClusterServiceGrpc.getGetClusterMethod(),
+                GetClusterRequest.newBuilder().setId(id).build(),
+                GetClusterResponse::getCluster);
+    }
+
+    @Command(description = "Creates a cluster. Needs --ticket.")
+    int create(
+            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Mixin ClusterFields fields,
+            @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                ClusterServiceGrpc.getCreateClusterMethod(),
+                CreateClusterRequest.newBuilder()
+                        .setCluster(fields.cluster(id, mesh.streams()))
+                        .build(),
+                flags);
+    }
+
+    @Command(description = "Changes the named fields of a cluster. Needs --ticket.")
+    int update(
+            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Mixin ClusterFields fields,
+            @Mixin MutationFlags flags) {
+        Cluster cluster = fields.cluster(id, mesh.streams());
+        return mesh.mutate(
+                ClusterServiceGrpc.getUpdateClusterMethod(),
+                UpdateClusterRequest.newBuilder()
+                        .setCluster(cluster)
+                        .setUpdateMask(fields.mask(cluster))
+                        .build(),
+                flags);
+    }
+
+    @Command(
+            description = "Makes a passive cluster active, or a region the primary. Needs --reason and --ticket.",
+            footer = {
+                "",
+                "For a region this is a failover; --dry-run shows its checks. Typed again, it waits for the one that runs."
+            },
+            exitCodeListHeading = "%nExit codes of a failover:%n",
+            exitCodeList = {
+                "0:The region is the primary; of a dry run: it would be.",
+                "6:Refused or aborted.",
+                "9:No answer, and nothing has begun.",
+                "10:The end is not known yet."
+            })
+    int promote(
+            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Mixin FailoverFlags failover,
+            @Option(
+                            names = "--force",
+                            description = "Promote a region without the primary: what that has not replicated is lost.")
+                    boolean force,
+            @Mixin Promotion.PauseFlag pause,
+            @Mixin MutationFlags flags) {
+        PromoteRegionRequest request = pause.request()
+                .setRegion(id)
+                .setForce(force)
+                .setExpectedFailoverEpoch(failover.expectedEpoch)
+                .build();
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            boolean planned = !force && sessions.isRegion(id);
+            if (request.hasPauseMax() && !planned) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--pause-max is for the planned failover to a region",
+                        "Leave it out.");
+            }
+            if (planned && failover.emergency) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--emergency: " + id + " is a region",
+                        "Leave it out for a failover that loses nothing; if the primary is gone, give --force.");
+            }
+            if (planned || force) {
+                Promotion promotion = new Promotion(mesh, sessions, flags);
+                return force ? promotion.forced(request) : promotion.planned(request);
+            }
+            flags.confirm("promote", id, mesh.streams());
+            mesh.mutate(
+                    sessions.primary(),
+                    ClusterServiceGrpc.getPromoteClusterMethod(),
+                    PromoteClusterRequest.newBuilder()
+                            .setId(id)
+                            .setChangeKind(failover.kind())
+                            .setExpectedFailoverEpoch(failover.expectedEpoch)
+                            .build(),
+                    flags);
+        }
+        return 0;
+    }
+
+    @Command(
+            description =
+                    "Makes the former primary region the primary again, by a planned failover. Needs --reason and --ticket.",
+            footer = {
+                "",
+                "Each failback goes back one failover, also a failback. In scripts, name the region: promote REGION."
+            })
+    int failback(@Mixin Promotion.PauseFlag pause, @Mixin MutationFlags flags) {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            Promotion promotion = new Promotion(mesh, sessions, flags);
+            return promotion.planned(
+                    pause.request().setRegion(promotion.formerPrimary()).build());
+        }
+    }
+
+    @Command(description = "Makes an active cluster passive. Needs --reason and --ticket.")
+    int demote(
+            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Mixin FailoverFlags failover,
+            @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                ClusterServiceGrpc.getDemoteClusterMethod(),
+                DemoteClusterRequest.newBuilder()
+                        .setId(id)
+                        .setChangeKind(failover.kind())
+                        .setExpectedFailoverEpoch(failover.expectedEpoch)
+                        .build(),
+                flags,
+                "demote",
+                id);
+    }
+
+    @Command(description = "Deletes a cluster that nothing needs. Needs --ticket.")
+    int delete(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                ClusterServiceGrpc.getDeleteClusterMethod(),
+                DeleteClusterRequest.newBuilder().setId(id).build(),
+                flags,
+                "delete",
+                id);
+    }
+}

@@ -1,0 +1,175 @@
+package io.omnirelay.cli.mesh.clusters;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.Endpoint;
+import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.Region;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.LocalRegions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.output.FileTrouble;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** One command's sessions with several regions, all by the credential of its context. Not thread-safe. */
+final class RegionSessions implements AutoCloseable {
+    /** For a region that may be dead, if there is another way. */
+    private static final Duration GLANCE = Duration.ofSeconds(3);
+
+    private final MeshCommand mesh;
+    private final ContextResolver meant;
+    private final Optional<LocalRegions> local;
+    private final Session home;
+    private final Map<String, Session> others = new HashMap<>();
+    private @Nullable ListRegionsResponse listing;
+
+    RegionSessions(MeshCommand mesh) {
+        this.mesh = mesh;
+        this.meant = ContextResolver.of(mesh.global().context(), mesh.streams());
+        this.local = LocalRegions.around(meant.directory());
+        this.home = mesh.sessionOfOneRegion();
+    }
+
+    /** With the quorum that the context names. */
+    Session home() {
+        return home;
+    }
+
+    /** As {@link #home}; but if all regions of this machine are meant, another one stands in for a dead primary. */
+    Session answering() {
+        Optional<LocalRegions> all = meant.regions();
+        if (all.isEmpty() || answers(home)) {
+            return home;
+        }
+        return all.get().names().stream()
+                .filter(name ->
+                        !name.equals(all.get().current()) && sibling(name).isPresent())
+                .map(this::of)
+                .filter(this::answers)
+                .findFirst()
+                .orElse(home);
+    }
+
+    private boolean answers(Session session) {
+        try {
+            Regions.list(session, glance());
+            return true;
+        } catch (RegistryException e) {
+            return !e.code().retryable();
+        }
+    }
+
+    private Duration glance() {
+        return mesh.global().settings(GLANCE).deadline();
+    }
+
+    private ListRegionsResponse listing(Duration limit) {
+        if (listing == null) {
+            listing = Regions.list(home, limit);
+        }
+        return listing;
+    }
+
+    /** False also for a server that is too old to know of regions. */
+    boolean isRegion(String name) {
+        try {
+            listing = Regions.listIfAny(home);
+            return find(listing, name).isPresent();
+        } catch (RegistryException e) {
+
+            throw sibling(name).isPresent() ? Promotion.withoutPrimary(e) : e;
+        }
+    }
+
+    /** With the primary; with {@link #home} if nothing is replicated. */
+    Session primary() {
+        ListRegionsResponse known = listing(home.settings().deadline());
+        String primary = known.getPrimary().getRegion();
+        return primary.isEmpty() || primary.equals(known.getRegion()) ? home : of(primary);
+    }
+
+    /** With that region. One on this machine is found without asking anybody. */
+    Session of(String name) {
+        Optional<Path> sibling = sibling(name);
+        if (sibling.isPresent()) {
+            return others.computeIfAbsent(
+                    name, key -> home.at(ClientContext.load(sibling.get()).endpoints()));
+        }
+        ListRegionsResponse known = locate(name);
+        if (known.getRegion().isEmpty()) {
+            throw Regions.notReplicated();
+        }
+        if (known.getRegion().equals(name)) {
+            return home;
+        }
+        Region region = find(known, name)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "no region " + name,
+                        "One of "
+                                + known.getRegionsList().stream()
+                                        .map(Region::getName)
+                                        .collect(Collectors.joining(", ")) + "."));
+        List<Endpoint> nodes = region.getNodesList().stream()
+                .map(node -> new Endpoint(node.getNode(), node.getHost(), node.getHttpsPort(), node.getGrpcPort()))
+                .toList();
+        return others.computeIfAbsent(name, key -> home.at(nodes));
+    }
+
+    private ListRegionsResponse locate(String name) {
+        try {
+            return listing(glance());
+        } catch (RegistryException e) {
+            if (!e.code().retryable()) {
+                throw e;
+            }
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM,
+                    "the quorum of " + meant.clientYaml() + " does not say where " + name + " is: "
+                            + e.detail().getMessage(),
+                    "Name the client.yaml of " + name + " with --context.",
+                    e);
+        }
+    }
+
+    private static Optional<Region> find(ListRegionsResponse known, String name) {
+        return known.getRegionsList().stream()
+                .filter(region -> region.getName().equals(name))
+                .findFirst();
+    }
+
+    private Optional<Path> sibling(String name) {
+        return local.filter(all -> all.names().contains(name))
+                .map(all -> all.clientYaml(name))
+                .filter(Files::exists);
+    }
+
+    /** Lets later commands on this machine's regions go to the new primary. A failure is only noted: it is promoted. */
+    void promoted(String name) {
+        try {
+            if (sibling(name).isPresent()) {
+                local.orElseThrow().pointAt(name);
+            }
+        } catch (IOException e) {
+            mesh.streams().err().println("note: " + FileTrouble.of(e) + ". Name " + name + " with --context.");
+        }
+    }
+
+    @Override
+    public void close() {
+        others.values().forEach(Session::close);
+        home.close();
+    }
+}

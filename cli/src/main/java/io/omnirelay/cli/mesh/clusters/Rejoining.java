@@ -1,0 +1,89 @@
+package io.omnirelay.cli.mesh.clusters;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RejoinRegionRequest;
+import io.meshkit.v1.ReplicationMutationResponse;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.omnirelay.cli.common.Poller;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.ops.regions.LostChanges;
+import io.omnirelay.cli.ops.regions.RegionJoining;
+import io.omnirelay.cli.ops.regions.Regions;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** {@code replication rejoin}: no change is dropped before it is in a file. */
+final class Rejoining {
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    @Option(
+            names = "--out",
+            paramLabel = "FILE",
+            description = "A new file for the lost changes. Default: lost-REGION-TIME.yaml.")
+    @Nullable
+    Path out;
+
+    @Option(names = "--incomplete", description = "Also if the region's history no longer holds all lost changes.")
+    boolean incomplete;
+
+    /** @param session with the region that rejoins */
+    ReplicationMutationResponse run(MeshCommand mesh, Session session, MutationFlags flags) {
+        RegionState own = ReplicationCommand.replicated(session).getOwn();
+        var method = ReplicationServiceGrpc.getRejoinRegionMethod();
+        RejoinRegionRequest request = RejoinRegionRequest.newBuilder()
+                .setLostRecords(own.getLostRecords())
+                .build();
+        if (own.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
+            mesh.text()
+                    .println(own.getRegion() + " has " + Regions.changes(own.getLostRecords())
+                            + " that the primary lacks.");
+        }
+        if (flags.changesNothing()) {
+            return session.call(method, request, flags.options());
+        }
+        ReplicationMutationResponse response = ReplicationMutationResponse.newBuilder()
+                .setReplication(own.getReplication())
+                .build();
+        // One that copies already has rejoined: beginning again would only lose its progress.
+        if (own.getRole() != RegionRole.REGION_ROLE_BACKFILLING) {
+            session.call(
+                    method, request, flags.options().toBuilder().setDryRun(true).build());
+            flags.confirm("rejoin", own.getRegion(), mesh.streams());
+            if (own.getLostRecords() > 0) {
+                setAside(session, own, mesh.text());
+            }
+            response = session.call(method, request, flags.options());
+        }
+        new Poller(mesh.streams(), mesh.global().timeout())
+                .await(() -> RegionJoining.copying(Regions.status(session).getOwn()));
+        return response;
+    }
+
+    private void setAside(Session session, RegionState own, PrintStream text) {
+        Path file = out != null
+                ? out
+                : Path.of("lost-" + own.getRegion().replace('/', '_') + "-" + STAMP.format(Instant.now()) + ".yaml");
+        long listed = new LostChanges(session).save(file, own);
+        text.println("Saved " + Regions.changes(listed) + " in " + file.toAbsolutePath());
+        text.flush();
+        if (listed < own.getLostRecords() && !incomplete) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the history of " + own.getRegion() + " holds only " + listed + " of " + own.getLostRecords()
+                            + " lost changes",
+                    "Nothing was dropped. Keep its records (omnirelay mesh export, with its context), then repeat this with --incomplete.");
+        }
+    }
+}

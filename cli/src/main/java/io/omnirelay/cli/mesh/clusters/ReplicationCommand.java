@@ -1,0 +1,310 @@
+package io.omnirelay.cli.mesh.clusters;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.FenceWritesRequest;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.LeaveReplicationRequest;
+import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.RegionComparison;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.RemoveRegionRequest;
+import io.meshkit.v1.ReplicationMutationResponse;
+import io.meshkit.v1.ReplicationScope;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.UnfenceWritesRequest;
+import io.meshkit.v1.VerifyReplicationResponse;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.PolicyTexts;
+import io.omnirelay.cli.ops.regions.LostChanges;
+import io.omnirelay.cli.ops.regions.RegionJoining;
+import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.ops.regions.ReplicationTexts;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Prose;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh replication}. */
+@Command(
+        name = "replication",
+        description = "Regions: quorums that hold the same records, and can take over from each other.",
+        footer = {"", "A failover is: omnirelay mesh clusters promote REGION"},
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class ReplicationCommand {
+    private static final String REGION = "The region's name.";
+    private static final Duration FIRST_CONTACT = Duration.ofSeconds(5);
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Command(
+            description = "Makes this quorum the first region, and the primary.",
+            footer = {"", "Other regions will reach it at the addresses of its client.yaml."})
+    int start(
+            @Parameters(paramLabel = "REGION", description = REGION) String region,
+            @Option(
+                            names = "--kind",
+                            paramLabel = "KIND",
+                            split = ",",
+                            description =
+                                    "Replicate only these: peer, shard, config, leadership, binding, action_policy, issuing_policy.")
+                    @Nullable
+                    List<String> kinds,
+            @Option(
+                            names = "--namespace",
+                            paramLabel = "NAMESPACE",
+                            split = ",",
+                            description = "Of shards, replicate only these.")
+                    @Nullable
+                    List<String> namespaces,
+            @Mixin MutationFlags flags) {
+        ReplicationScope scope = ReplicationScope.newBuilder()
+                .addAllKinds(Texts.of(kinds))
+                .addAllNamespaces(Texts.of(namespaces))
+                .build();
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            ReplicationMutationResponse started =
+                    new RegionJoining(sessions.home(), mesh.streams()).start(region, scope, flags.options());
+            return shown(
+                    mesh,
+                    started,
+                    ReplicationTexts.summary(started.getReplication())
+                            + " Next:\nomnirelay mesh replication add REGION --from-context FILE");
+        }
+    }
+
+    @Command(
+            description = "Lets another quorum follow the primary, and waits until it does.",
+            footer = {
+                "",
+                "Repeat it to finish it after an interruption, or when the region's addresses have changed."
+                        + " It fails if the two do not reach each other for 5s, or for --timeout."
+            })
+    int add(
+            @Parameters(paramLabel = "REGION", description = REGION) String region,
+            @Option(
+                            names = "--from-context",
+                            paramLabel = "FILE|DIR",
+                            required = true,
+                            description =
+                                    "An administrator's client.yaml of that quorum. The others will reach it at these addresses.")
+                    Path context,
+            @Option(names = "--replace", description = "Also if it holds records: the primary's replace them.")
+                    boolean replace,
+            @Mixin MutationFlags flags) {
+        try (RegionSessions sessions = new RegionSessions(mesh);
+                Session other = Session.ofOneRegion(mesh.global(), mesh.streams(), context)) {
+            RegionJoining joining = new RegionJoining(sessions.primary(), mesh.streams());
+            if (replace) {
+                flags.confirm("overwrite", region, mesh.streams());
+            }
+            ReplicationMutationResponse added = joining.add(region, other, replace, flags.options());
+            if (!flags.changesNothing()) {
+                joining.awaitContact(
+                        region, other, mesh.global().settings(FIRST_CONTACT).deadline());
+            }
+            return shown(mesh, added, region + " is in contact; " + ReplicationTexts.summary(added.getReplication()));
+        }
+    }
+
+    @Command(description = "Stops replicating to a region. It stays read-only until it leaves.")
+    int remove(@Parameters(paramLabel = "REGION", description = REGION) String region, @Mixin MutationFlags flags) {
+        flags.confirm("remove", region, mesh.streams());
+        return atPrimary(
+                ReplicationServiceGrpc.getRemoveRegionMethod(),
+                RemoveRegionRequest.newBuilder().setRegion(region).build(),
+                flags,
+                region + " gets no more changes. To use it alone:\nomnirelay mesh replication leave --context FILE");
+    }
+
+    @Command(
+            description =
+                    "Makes this quorum one of its own again: it keeps its records, and takes all writes. The primary leaves last.")
+    int leave(@Mixin MutationFlags flags) {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            Session home = sessions.home();
+            String region = Regions.list(home, home.settings().deadline()).getRegion();
+            if (!region.isEmpty()) {
+                flags.confirm("detach", region, mesh.streams());
+            }
+            return shown(
+                    mesh,
+                    home.call(
+                            ReplicationServiceGrpc.getLeaveReplicationMethod(),
+                            LeaveReplicationRequest.getDefaultInstance(),
+                            flags.options()),
+                    "This quorum takes part in no replication.");
+        }
+    }
+
+    @Command(description = "Makes the primary refuse the writes of clients. Reads and leases go on.")
+    int fence(@Mixin MutationFlags flags) {
+        flags.confirm("fence", "mesh", mesh.streams());
+        return atPrimary(
+                ReplicationServiceGrpc.getFenceWritesMethod(),
+                FenceWritesRequest.getDefaultInstance(),
+                flags,
+                "Writes are refused until: omnirelay mesh replication unfence");
+    }
+
+    @Command(description = "Lets the primary take writes again.")
+    int unfence(@Mixin MutationFlags flags) {
+        return atPrimary(
+                ReplicationServiceGrpc.getUnfenceWritesMethod(),
+                UnfenceWritesRequest.getDefaultInstance(),
+                flags,
+                "The primary takes writes.");
+    }
+
+    @Command(
+            description = "Shows each region's role, and how far it is behind.",
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {
+                "0:All regions answer, and follow the primary.",
+                "1:There are warnings.",
+                "6:This quorum takes part in no replication.",
+                "9:It does not answer."
+            })
+    @IgnoredOptions("--consistency")
+    int status(
+            @Option(
+                            names = {"-w", "--watch"},
+                            description = "Ask every second, until Ctrl-C; with --json a line per change.")
+                    boolean watch)
+            throws InterruptedException {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            if (watch) {
+                ReplicationWatch.run(sessions, mesh.global().format(), mesh.streams());
+                return 0;
+            }
+            GetReplicationStatusResponse status = replicated(sessions.answering());
+            mesh.print(status, () -> ReplicationTexts.status(status, mesh.streams()));
+            return Regions.warnings(status).isEmpty() ? 0 : 1;
+        }
+    }
+
+    /** The status of a quorum that has to be a region. */
+    static GetReplicationStatusResponse replicated(Session session) {
+        GetReplicationStatusResponse status = Regions.status(session);
+        if (status.getOwn().getRegion().isEmpty()) {
+            throw Regions.notReplicated();
+        }
+        return status;
+    }
+
+    @Command(
+            description = "Compares this region's records with each other region's, and names what differs.",
+            exitCodeListHeading = "%nExit codes:%n",
+            exitCodeList = {"0:All are equal.", "1:Records differ.", "9:A region could not be compared."})
+    @IgnoredOptions("--consistency")
+    int verify() {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            VerifyReplicationResponse response =
+                    sessions.home().client().replication().verify();
+            List<RegionComparison> all = response.getComparisonsList();
+            mesh.print(response, () -> ReplicationTexts.comparisons(all, mesh.streams()));
+            if (all.stream().anyMatch(one -> !one.getEqual() && one.getProblem().isEmpty())) {
+                return 1;
+            }
+            return all.stream().allMatch(RegionComparison::getEqual) ? 0 : ErrorCode.NO_QUORUM.exitCode();
+        }
+    }
+
+    @Command(
+            description =
+                    "Lists the changes that a forced failover has left behind in a region; as JSON or YAML with the records.")
+    int lost(
+            @Parameters(
+                            paramLabel = "REGION",
+                            arity = "0..1",
+                            description = "Default: the one that is invalidated, or else this one.")
+                    @Nullable
+                    String region) {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            LostChanges lost = new LostChanges(region == null ? invalidated(sessions) : sessions.of(region));
+            if (mesh.global().format() == Format.TABLE) {
+                lost.print(mesh.streams());
+            } else {
+                mesh.document(
+                        ReplicationServiceGrpc.getListLostChangesMethod(),
+                        lost.entries(),
+                        mesh.global().format());
+            }
+        }
+        return 0;
+    }
+
+    /** A region that does not answer may be invalidated, too: the primary's empty list would say that nothing is lost. */
+    private static Session invalidated(RegionSessions sessions) {
+        GetReplicationStatusResponse status = Regions.status(sessions.home());
+        List<String> candidates = status.getRegionsList().stream()
+                .filter(one -> !one.getReachable() || one.getState().getRole() == RegionRole.REGION_ROLE_INVALIDATED)
+                .map(RegionStatus::getRegion)
+                .toList();
+        if (candidates.isEmpty() || candidates.contains(status.getOwn().getRegion())) {
+            return sessions.home();
+        }
+        if (candidates.size() > 1) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    String.join(" and ", candidates) + " may hold lost changes",
+                    "Name one of them.");
+        }
+        return sessions.of(candidates.getFirst());
+    }
+
+    @Command(
+            description =
+                    "Lets a region follow again after a forced failover. First saves what it alone has to a file.",
+            footer = {"", "A follower copies all records anew: that mends what verify has found."})
+    int rejoin(
+            @Parameters(paramLabel = "REGION", description = REGION) String region,
+            @Mixin Rejoining rejoining,
+            @Mixin MutationFlags flags) {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            return shown(
+                    mesh,
+                    rejoining.run(mesh, sessions.of(region), flags),
+                    region + " follows again. To make it the primary:\nomnirelay mesh clusters promote " + region
+                            + " --reason TEXT --ticket TICKET");
+        }
+    }
+
+    private <Q extends Message> int atPrimary(
+            MethodDescriptor<Q, ReplicationMutationResponse> method, Q request, MutationFlags flags, String effect) {
+        try (RegionSessions sessions = new RegionSessions(mesh)) {
+            return shown(mesh, sessions.primary().call(method, request, flags.options()), effect);
+        }
+    }
+
+    /** @param effect what is so now, unless the change was only tried or asked for */
+    static int shown(MeshCommand mesh, ReplicationMutationResponse response, String effect) {
+        MutationResult result = response.getResult();
+        mesh.print(response, () -> {
+            if (result.getDryRun() || !result.getApprovalId().isEmpty()) {
+                mesh.text().println("replication: " + MeshCommand.outcome("changed", result));
+                PolicyTexts.requirements(result, mesh.streams());
+            } else {
+                Prose.wrap(effect, "", mesh.text());
+            }
+        });
+        return 0;
+    }
+}

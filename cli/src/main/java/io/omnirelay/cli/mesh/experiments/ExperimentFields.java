@@ -1,0 +1,57 @@
+package io.omnirelay.cli.mesh.experiments;
+
+import io.meshkit.v1.ExperimentFault;
+import io.meshkit.v1.ExperimentPlan;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.output.Names;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** An experiment's plan as options. */
+final class ExperimentFields {
+    @Option(
+            names = "--target",
+            paramLabel = "NODE",
+            split = ",",
+            description = "A member, leader or follower. Default: follower; for transfer, leader.")
+    @Nullable
+    List<String> targets;
+
+    @Option(names = "--for", paramLabel = "TIME", description = "1s to 15m. Default: ${DEFAULT-VALUE}.")
+    String duration = "30s";
+
+    @Option(names = "--delay", paramLabel = "TIME", description = "Of latency: 1ms to 10s.")
+    @Nullable
+    String delay;
+
+    @Option(names = "--percent", paramLabel = "N", description = "Of loss: 1 to 100.")
+    int percent;
+
+    @Option(names = "--refuse", paramLabel = "TRANSPORT", description = "Of transport: http3, http2 or grpc.")
+    String transport = "";
+
+    @Option(
+            names = "--tolerance",
+            paramLabel = "TIME",
+            description = "How long the other members may be unwell. Default: 5s.")
+    @Nullable
+    String tolerance;
+
+    ExperimentPlan plan(String fault) {
+        ExperimentPlan.Builder plan = ExperimentPlan.newBuilder()
+                .setFaultValue(
+                        Names.parse(ExperimentFault.getDescriptor(), fault).getNumber())
+                .setDuration(Texts.duration("--for", duration))
+                .setPercent(percent)
+                .setTransport(transport);
+        if (delay != null) {
+            plan.setDelay(Texts.duration("--delay", delay));
+        }
+        if (tolerance != null) {
+            plan.setTolerance(Texts.duration("--tolerance", tolerance));
+        }
+        String usual = plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_TRANSFER ? "leader" : "follower";
+        return plan.addAllNodes(targets == null ? List.of(usual) : targets).build();
+    }
+}

@@ -1,0 +1,104 @@
+package io.omnirelay.cli.mesh.experiments;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.Experiment;
+import io.meshkit.v1.ExperimentPlan;
+import io.meshkit.v1.ExperimentServiceGrpc;
+import io.meshkit.v1.ExperimentState;
+import io.meshkit.v1.GetExperimentRequest;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.QuorumMember;
+import io.meshkit.v1.StartExperimentRequest;
+import io.meshkit.v1.StopExperimentRequest;
+import io.omnirelay.cli.output.Names;
+import java.time.Duration;
+import java.util.Iterator;
+
+/** Prepares an experiment and waits for its end. The nodes run it: they do not need this process. */
+public record Experimenter(MeshKitClient client) {
+    private static final long POLL_MS = 250;
+
+    /** Longer than the nodes wait for a recovery. */
+    private static final Duration AFTER_THE_END = Duration.ofSeconds(75);
+
+    /** The plan with members in place of the words leader and follower. */
+    public ExperimentPlan named(ExperimentPlan plan) {
+        GetQuorumStatusResponse status = client.quorum().status();
+        Iterator<String> followers = status.getMembersList().stream()
+                .map(QuorumMember::getNode)
+                .filter(node ->
+                        !node.equals(status.getLeader()) && !plan.getNodesList().contains(node))
+                .sorted()
+                .iterator();
+        ExperimentPlan.Builder named = plan.toBuilder().clearNodes();
+        for (String node : plan.getNodesList()) {
+            named.addNodes(
+                    switch (node) {
+                        case "leader" -> status.getLeader();
+                        case "follower" -> followers.hasNext() ? followers.next() : node;
+                        default -> node;
+                    });
+        }
+        return named.build();
+    }
+
+    /** The request with its confirmation. @throws RegistryException if the quorum would refuse it */
+    public StartExperimentRequest confirmed(ExperimentPlan plan, MutationOptions options) {
+        StartExperimentRequest.Builder request = StartExperimentRequest.newBuilder()
+                .setPlan(plan)
+                .setOptions(options.toBuilder()
+                        .setDryRun(true)
+                        .clearRequestId()
+                        .clearRequestApproval()
+                        .clearApprovalId());
+        Experiment would = client.call(ExperimentServiceGrpc.getStartExperimentMethod(), request.build())
+                .getExperiment();
+        return request.setOptions(options)
+                .setConfirmation(would.getConfirmation())
+                .build();
+    }
+
+    public Experiment awaitEnd(Experiment started) throws InterruptedException {
+        long end = System.nanoTime() + Durations.toNanos(started.getPlan().getDuration()) + AFTER_THE_END.toNanos();
+        Experiment now = started;
+        while (now.getState() == ExperimentState.EXPERIMENT_STATE_RUNNING) {
+            Thread.sleep(POLL_MS);
+            try {
+                now = client.call(
+                                ExperimentServiceGrpc.getGetExperimentMethod(),
+                                GetExperimentRequest.getDefaultInstance())
+                        .getExperiment();
+            } catch (RegistryException e) {
+                if (!e.code().retryable()) {
+                    throw e;
+                }
+            }
+            if (now.getNumber() != started.getNumber() || System.nanoTime() - end > 0) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "the fault of experiment " + started.getNumber() + " is over, but its outcome was not seen",
+                        "See omnirelay quorum status, and omnirelay mesh audit list --kind experiment.");
+            }
+        }
+        return now;
+    }
+
+    /** Only that one, and only if it still runs. */
+    public void stop(Experiment started) {
+        client.call(
+                ExperimentServiceGrpc.getStopExperimentMethod(),
+                StopExperimentRequest.newBuilder()
+                        .setNumber(started.getNumber())
+                        .setOptions(MutationOptions.newBuilder().setReason("its experimenter has given up"))
+                        .build());
+    }
+
+    public static String describe(ExperimentPlan plan) {
+        return Names.of(plan.getFault()) + " on " + String.join(", ", plan.getNodesList()) + " for "
+                + Names.of(plan.getDuration());
+    }
+}

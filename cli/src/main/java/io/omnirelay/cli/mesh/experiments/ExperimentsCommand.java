@@ -1,0 +1,96 @@
+package io.omnirelay.cli.mesh.experiments;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.v1.Experiment;
+import io.meshkit.v1.ExperimentMutationResponse;
+import io.meshkit.v1.ExperimentPlan;
+import io.meshkit.v1.ExperimentServiceGrpc;
+import io.meshkit.v1.ExperimentState;
+import io.meshkit.v1.GetExperimentRequest;
+import io.meshkit.v1.GetExperimentResponse;
+import io.meshkit.v1.StartExperimentRequest;
+import io.meshkit.v1.StopExperimentRequest;
+import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Prose;
+import io.omnirelay.cli.output.Visible;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh experiments}. */
+@Command(
+        name = "experiments",
+        description = "Hurts a minority of the quorum for a bounded time.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class ExperimentsCommand {
+    private static final int INTERRUPTED = 130;
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Command(
+            description = "Starts one, and waits for its end; exit code 6 unless it completes.",
+            footer = {"", "Needs chaos.enabled on all members, and --reason. Ctrl-C stops it."})
+    int start(
+            @Parameters(
+                            paramLabel = "FAULT",
+                            description = "latency, loss, restart, transfer, certificate or transport.")
+                    String fault,
+            @Mixin ExperimentFields fields,
+            @Option(names = "--no-wait", description = "Return when it has started.") boolean noWait,
+            @Mixin MutationFlags flags)
+            throws InterruptedException {
+        try (Session session = mesh.sessionOfOneRegion()) {
+            Experimenter experimenter = new Experimenter(session.client());
+            ExperimentPlan plan = experimenter.named(fields.plan(fault));
+            StartExperimentRequest request = experimenter.confirmed(plan, flags.options());
+            mesh.text().println(Visible.line(Experimenter.describe(plan)));
+            flags.confirm("hurt", String.join(",", plan.getNodesList()), mesh.streams());
+            ExperimentMutationResponse response =
+                    session.call(ExperimentServiceGrpc.getStartExperimentMethod(), request);
+            if (noWait || flags.changesNothing()) {
+                mesh.shown(ExperimentServiceGrpc.getStartExperimentMethod(), response);
+                return 0;
+            }
+            mesh.streams().flush();
+            try (Interrupt _ =
+                    new Interrupt(() -> experimenter.stop(response.getExperiment()), mesh.streams(), INTERRUPTED)) {
+                return show(experimenter.awaitEnd(response.getExperiment()));
+            }
+        }
+    }
+
+    private int show(Experiment ended) {
+        boolean completed = ended.getState() == ExperimentState.EXPERIMENT_STATE_COMPLETED;
+        mesh.print(
+                ended,
+                () -> Prose.wrap(
+                        Visible.line("experiment " + ended.getNumber() + " " + Names.of(ended.getState()) + ": "
+                                + ended.getOutcome() + (completed ? "; effects: " + ended.getEffects() : "")),
+                        "",
+                        mesh.streams().out()));
+        return completed ? 0 : ErrorCode.PRECONDITION_FAILED.exitCode();
+    }
+
+    @Command(description = "Ends the running experiment.")
+    int stop(@Mixin MutationFlags flags) {
+        return mesh.mutate(
+                ExperimentServiceGrpc.getStopExperimentMethod(), StopExperimentRequest.getDefaultInstance(), flags);
+    }
+
+    @Command(description = "Shows the latest experiment. Earlier ones: mesh audit list --kind experiment.")
+    int status() {
+        return mesh.show(
+                ExperimentServiceGrpc.getGetExperimentMethod(),
+                GetExperimentRequest.getDefaultInstance(),
+                GetExperimentResponse::getExperiment);
+    }
+}

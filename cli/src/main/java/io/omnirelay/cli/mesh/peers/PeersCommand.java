@@ -1,0 +1,331 @@
+package io.omnirelay.cli.mesh.peers;
+
+import io.meshkit.v1.CordonPeerRequest;
+import io.meshkit.v1.DeregisterPeerRequest;
+import io.meshkit.v1.DrainPeerRequest;
+import io.meshkit.v1.GetPeerRequest;
+import io.meshkit.v1.GetPeerResponse;
+import io.meshkit.v1.LabelPeerRequest;
+import io.meshkit.v1.LeavePeerRequest;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListPeersResponse;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.QuarantinePeerRequest;
+import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.ResumePeerRequest;
+import io.meshkit.v1.UncordonPeerRequest;
+import io.meshkit.v1.UnquarantinePeerRequest;
+import io.meshkit.v1.UpdatePeerRequest;
+import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Poller;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.SortFlag;
+import io.omnirelay.cli.mesh.WatchFlag;
+import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.mesh.watch.Watched;
+import io.omnirelay.cli.ops.drain.FleetDrain;
+import io.omnirelay.cli.ops.drain.PeerDrain;
+import io.omnirelay.cli.output.Streams;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh peers}. */
+@Command(
+        name = "peers",
+        description = "The registered nodes of the mesh.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class PeersCommand {
+    private static final String ID = "The peer's id.";
+    private static final int INTERRUPTED = 130;
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Command(description = "Lists peers in order of id.")
+    int list(
+            @Mixin ListFlags flags,
+            @Mixin SortFlag sort,
+            @Mixin WatchFlag watch,
+            @Option(
+                            names = {"-l", "--selector"},
+                            paramLabel = "SELECTOR",
+                            description =
+                                    "By labels: key=value, key!=value, key, !key, key in (a,b), joined by commas.")
+                    @Nullable
+                    String selector,
+            @Option(
+                            names = "--state",
+                            paramLabel = "STATE",
+                            split = ",",
+                            description = "active, cordoned, draining, drained.")
+                    @Nullable
+                    List<String> states,
+            @Option(names = "--status", paramLabel = "STATUS", split = ",", description = "alive, suspect, left.")
+                    @Nullable
+                    List<String> statuses,
+            @Option(names = "--role", paramLabel = "ROLE") @Nullable String role,
+            @Option(names = "--cluster", paramLabel = "ID") @Nullable String cluster,
+            @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search,
+            @Option(names = "--leases", description = "With what remains of each lease, as the leader holds it.")
+                    boolean leases) {
+        ListPeersRequest request = ListPeersRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                .setOrderBy(sort.by)
+                .setLabelSelector(Texts.of(selector))
+                .addAllAdminStatesValue(Texts.numbers(PeerAdminState.getDescriptor(), states))
+                .addAllStatusesValue(Texts.numbers(PeerStatus.getDescriptor(), statuses))
+                .setRole(Texts.of(role))
+                .setClusterId(Texts.of(cluster))
+                .setRegion(Texts.of(region))
+                .setSearch(Texts.of(search))
+                .build();
+        if (watch.on && leases) {
+            throw OptionValues.invalid("--leases", "true", "either --leases or --watch");
+        }
+        if (watch.on) {
+            return mesh.watch(request, Watched.PEERS, flags);
+        }
+        return leases
+                ? PeerLeases.list(mesh, request, flags)
+                : mesh.list(PeerServiceGrpc.getListPeersMethod(), request, Peer.class, Tables.PEERS, flags);
+    }
+
+    @Command(description = "Shows one peer.")
+    int get(@Parameters(paramLabel = "ID", description = ID) String id) {
+        return mesh.show(
+                PeerServiceGrpc.getGetPeerMethod(),
+                GetPeerRequest.newBuilder().setId(id).build(),
+                GetPeerResponse::getPeer);
+    }
+
+    @Command(description = "Registers a peer.")
+    int register(
+            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Mixin PeerFields fields,
+            @Option(
+                            names = "--lease-ttl",
+                            paramLabel = "DURATION",
+                            description = "With a lease, 1s to 24h, that must be kept alive. Default: none.")
+                    @Nullable
+                    String leaseTtl,
+            @Mixin MutationFlags flags) {
+        RegisterPeerRequest.Builder request = RegisterPeerRequest.newBuilder().setPeer(fields.peer(id, mesh.streams()));
+        if (leaseTtl != null) {
+            request.setLeaseTtl(Texts.duration("--lease-ttl", leaseTtl));
+        }
+        return mesh.mutate(PeerServiceGrpc.getRegisterPeerMethod(), request.build(), flags);
+    }
+
+    @Command(description = "Changes the named fields of a peer.")
+    int update(
+            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Mixin PeerFields fields,
+            @Mixin MutationFlags flags) {
+        Peer peer = fields.peer(id, mesh.streams());
+        return mesh.mutate(
+                PeerServiceGrpc.getUpdatePeerMethod(),
+                UpdatePeerRequest.newBuilder()
+                        .setPeer(peer)
+                        .setUpdateMask(fields.mask(peer))
+                        .build(),
+                flags);
+    }
+
+    @Command(description = "Sets labels (key=value) and removes them (key-).")
+    int label(
+            @Parameters(index = "0", paramLabel = "ID", description = ID) String id,
+            @Parameters(index = "1..*", arity = "1..*", paramLabel = "KEY=VALUE|KEY-", description = "Changes.")
+                    List<String> changes,
+            @Mixin MutationFlags flags) {
+        LabelPeerRequest.Builder request = LabelPeerRequest.newBuilder().setId(id);
+        List<String> removed = new ArrayList<>();
+        for (String change : changes) {
+            int equals = change.indexOf('=');
+            if (equals > 0) {
+                request.putSet(change.substring(0, equals), change.substring(equals + 1));
+            } else if (change.length() > 1 && change.endsWith("-")) {
+                removed.add(change.substring(0, change.length() - 1));
+            } else {
+                throw OptionValues.invalid("label", change, "key=value to set or key- to remove");
+            }
+        }
+        return mesh.mutate(
+                PeerServiceGrpc.getLabelPeerMethod(),
+                request.addAllRemove(removed).build(),
+                flags);
+    }
+
+    @Command(description = "Keeps a peer from taking new work.")
+    int cordon(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getCordonPeerMethod(),
+                CordonPeerRequest.newBuilder().setId(id).build(),
+                flags);
+    }
+
+    @Command(description = "Lets a cordoned peer take new work again.")
+    int uncordon(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getUncordonPeerMethod(),
+                UncordonPeerRequest.newBuilder().setId(id).build(),
+                flags);
+    }
+
+    @Command(
+            description = {
+                "Has the registry move a peer's shards to others, and waits until it has none.",
+                "With --selector: of several, also batch by batch for a rolling upgrade."
+            },
+            footer = {
+                "",
+                "A drain goes on without this command. With --timeout it waits at most so long, else until",
+                "nothing has changed for 5 minutes. To end a drain: omnirelay mesh peers resume ID."
+            })
+    int drain(
+            @Parameters(arity = "0..1", paramLabel = "ID", description = ID) @Nullable String id,
+            @Option(names = "--complete", description = "Only report that a drain has finished.") boolean complete,
+            @Option(names = "--no-wait", description = "Only begin.") boolean noWait,
+            @Mixin FleetFlags fleet,
+            @Mixin MutationFlags flags) {
+        fleet.check(id, flags, mesh.streams());
+        if (fleet.selector != null) {
+            if (complete) {
+                throw OptionValues.invalid("--complete", "true", "one peer with it, not --selector");
+            }
+            return drainFleet(fleet.selector, fleet.plan(), !noWait, flags);
+        }
+        String peer = Texts.of(id);
+        return complete
+                ? mesh.mutate(
+                        PeerServiceGrpc.getDrainPeerMethod(),
+                        DrainPeerRequest.newBuilder()
+                                .setId(peer)
+                                .setComplete(true)
+                                .build(),
+                        flags,
+                        "drain",
+                        peer)
+                : drain(peer, noWait, flags);
+    }
+
+    private int drainFleet(String selector, FleetDrain.Plan plan, boolean wait, MutationFlags flags) {
+        Streams streams = mesh.streams();
+        try (Session session = mesh.session()) {
+            FleetDrain drain = new FleetDrain(
+                    session, plan, flags.options(), streams, mesh.global().timeout());
+            List<String> peers = drain.select(selector);
+            if (flags.dryRun) {
+                drain.dryRun(peers);
+                return 0;
+            }
+            if (!peers.isEmpty()) {
+                streams.err().println(peers.size() + " peers: " + String.join(", ", peers));
+                streams.err().flush();
+                flags.confirm("drain", selector, streams);
+            }
+            Optional<List<Peer>> drained = drain.run(peers, wait);
+            drained.ifPresent(now -> mesh.print(
+                    ListPeersResponse.newBuilder().addAllPeers(now).build(), () -> Tables.PEERS.print(now, streams)));
+            return drained.isPresent() ? 0 : FleetDrain.INTERRUPTED;
+        }
+    }
+
+    private int drain(String id, boolean noWait, MutationFlags flags) {
+        Streams streams = mesh.streams();
+        flags.confirm("drain", id, streams);
+        try (Session session = mesh.session()) {
+            Poller poller = new Poller(streams, mesh.global().timeout());
+            PeerDrain drain = new PeerDrain(session, poller);
+            PeerMutationResponse response = drain.begin(id, flags.options());
+            if (response.getPeer().getHandsOver() && !noWait && !flags.changesNothing()) {
+                Runnable leave = () -> {
+                    poller.stop();
+                    streams.err()
+                            .println("The drain of " + id + " goes on. To end it: omnirelay mesh peers resume " + id);
+                };
+                try (Interrupt interrupt = new Interrupt(leave, streams, INTERRUPTED)) {
+                    if (!drain.await(List.of(id))) {
+                        return INTERRUPTED;
+                    }
+                }
+                response = response.toBuilder().setPeer(drain.get(id)).build();
+            }
+            mesh.shown(PeerServiceGrpc.getDrainPeerMethod(), response);
+            if (PeerDrain.isLeftToOthers(response.getPeer())) {
+                streams.err()
+                        .println("note: before its upgrade is finalized, this quorum moves no shards. When " + id
+                                + " has none left: omnirelay mesh peers drain " + id + " --complete");
+            }
+        }
+        return 0;
+    }
+
+    @Command(description = "Takes a draining or drained peer back into service.")
+    int resume(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getResumePeerMethod(),
+                ResumePeerRequest.newBuilder().setId(id).build(),
+                flags);
+    }
+
+    @Command(description = "Takes a peer out of service at once, until it is unquarantined.")
+    int quarantine(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getQuarantinePeerMethod(),
+                QuarantinePeerRequest.newBuilder().setId(id).build(),
+                flags,
+                "quarantine",
+                id);
+    }
+
+    @Command(description = "Takes a quarantined peer back into service.")
+    int unquarantine(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getUnquarantinePeerMethod(),
+                UnquarantinePeerRequest.newBuilder().setId(id).build(),
+                flags);
+    }
+
+    @Command(description = "Takes a peer's leave: its lease ends, its record stays.")
+    int leave(
+            @Parameters(paramLabel = "ID", description = ID) String id,
+            @Option(names = "--lease", paramLabel = "ID", description = "Only if this is its lease.") long lease,
+            @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getLeavePeerMethod(),
+                LeavePeerRequest.newBuilder().setId(id).setLeaseId(lease).build(),
+                flags,
+                "leave",
+                id);
+    }
+
+    @Command(description = "Removes a peer from the registry.")
+    int deregister(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                PeerServiceGrpc.getDeregisterPeerMethod(),
+                DeregisterPeerRequest.newBuilder().setId(id).build(),
+                flags,
+                "deregister",
+                id);
+    }
+}

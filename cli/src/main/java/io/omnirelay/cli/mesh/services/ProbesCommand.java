@@ -1,0 +1,75 @@
+package io.omnirelay.cli.mesh.services;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.meshkit.v1.ListProbeHistoryRequest;
+import io.meshkit.v1.ListProbesRequest;
+import io.meshkit.v1.ProbeResult;
+import io.meshkit.v1.ProbeResults;
+import io.meshkit.v1.ProbeServiceGrpc;
+import io.meshkit.v1.RunProbeRequest;
+import io.omnirelay.cli.common.EveryNode;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.tables.ProbeTexts;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh probes}. */
+@Command(
+        name = "probes",
+        description = "The checks that the nodes (or --node) run on themselves.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@IgnoredOptions("--consistency")
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class ProbesCommand {
+    @ParentCommand
+    MeshCommand mesh;
+
+    private List<ProbeResult> shown = List.of();
+
+    @Command(description = "Shows the last result of each probe.")
+    int list(
+            @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "Only those with it. Repeatable.")
+                    @Nullable
+                    Map<String, String> tags) {
+        return show(
+                ProbeServiceGrpc.getListProbesMethod(),
+                ListProbesRequest.getDefaultInstance(),
+                tags == null ? Map.of() : tags);
+    }
+
+    @Command(description = "Runs a probe now; exit code 6 if it fails.")
+    int run(@Parameters(paramLabel = "NAME", description = "The probe.") String name) {
+        int exitCode = show(
+                ProbeServiceGrpc.getRunProbeMethod(),
+                RunProbeRequest.newBuilder().setName(name).build(),
+                Map.of());
+        return exitCode == 0 ? ProbeTexts.exitCode(shown) : exitCode;
+    }
+
+    @Command(description = "Shows the last 100 results of a probe.")
+    int history(@Parameters(paramLabel = "NAME", description = "The probe.") String name) {
+        return show(
+                ProbeServiceGrpc.getListProbeHistoryMethod(),
+                ListProbeHistoryRequest.newBuilder().setName(name).build(),
+                Map.of());
+    }
+
+    private <Q extends Message> int show(
+            MethodDescriptor<Q, ProbeResults> method, Q request, Map<String, String> tags) {
+        return new EveryNode(mesh.global(), mesh.streams()).ask(method, request, answers -> {
+            shown = answers.stream()
+                    .flatMap(answer -> answer.getResultsList().stream())
+                    .filter(result -> result.getTagsMap().entrySet().containsAll(tags.entrySet()))
+                    .toList();
+            ProbeTexts.print(shown, mesh.global(), mesh.streams());
+        });
+    }
+}

@@ -1,0 +1,71 @@
+package io.omnirelay.cli.mesh.services;
+
+import io.meshkit.client.Endpoint;
+import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.GetServiceStatusRequest;
+import io.meshkit.v1.GetServiceStatusResponse;
+import io.meshkit.v1.ServiceFindingKind;
+import io.meshkit.v1.ServiceStatus;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Visible;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** The status of services from all nodes together: each knows only its own xDS clients. */
+final class QuorumServiceStatus {
+    /** For the other nodes, once one has answered. */
+    private static final long GRACE_MS = 3_000;
+
+    private QuorumServiceStatus() {}
+
+    /** @param notes is told of nodes that do not answer */
+    static GetServiceStatusResponse ask(Session session, String name, PrintStream notes) {
+        var method = DiscoveryServiceGrpc.getGetServiceStatusMethod();
+        GetServiceStatusRequest request =
+                GetServiceStatusRequest.newBuilder().setName(name).build();
+        GetServiceStatusResponse first = session.call(method, request);
+        if (session.settings().node() != null) {
+            return first;
+        }
+        Map<String, CompletableFuture<GetServiceStatusResponse>> others = new TreeMap<>();
+        session.client().endpoints().stream()
+                .map(Endpoint::node)
+                .filter(node -> !node.equals(first.getNode()))
+                .forEach(node -> others.put(
+                        node,
+                        session.client()
+                                .callAsync(
+                                        method,
+                                        request,
+                                        session.settings().withNode(node).withDeadline(Duration.ofMillis(GRACE_MS)))));
+        Map<String, ServiceStatus> services = new TreeMap<>();
+        first.getServicesList().forEach(service -> services.put(service.getName(), service));
+        others.forEach((node, answer) -> {
+            try {
+                answer.join()
+                        .getServicesList()
+                        .forEach(service ->
+                                services.merge(service.getName(), service, QuorumServiceStatus::withClients));
+            } catch (CompletionException e) {
+                notes.println("note: " + Visible.line(node) + " gives no status; its xDS clients are not counted");
+            }
+        });
+        return first.toBuilder()
+                .clearServices()
+                .addAllServices(services.values())
+                .build();
+    }
+
+    private static ServiceStatus withClients(ServiceStatus known, ServiceStatus other) {
+        return known.toBuilder()
+                .setClients(known.getClients() + other.getClients())
+                .addAllFindings(other.getFindingsList().stream()
+                        .filter(finding -> finding.getKind() == ServiceFindingKind.SERVICE_FINDING_KIND_REFUSED)
+                        .toList())
+                .build();
+    }
+}

@@ -1,0 +1,152 @@
+package io.omnirelay.cli.mesh.services;
+
+import io.meshkit.v1.DeleteServiceRequest;
+import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.GetServiceRequest;
+import io.meshkit.v1.GetServiceResponse;
+import io.meshkit.v1.GetServiceStatusResponse;
+import io.meshkit.v1.ListServicesRequest;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.PutServiceRequest;
+import io.meshkit.v1.ResolveServiceRequest;
+import io.meshkit.v1.Service;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.ServiceTexts;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh services}. */
+@Command(
+        name = "services",
+        description = "The names under which xDS and DNS give out peers.",
+        footer = {
+            "",
+            "Every role is a service already. A record picks peers by labels, splits",
+            "calls between versions, prefers near peers, or routes by shard."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class ServicesCommand {
+    private static final String NAME = "The service.";
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Command(description = "Shows all services, roles included, their xDS clients, and what is wrong.")
+    @IgnoredOptions("--consistency")
+    int status(@Parameters(paramLabel = "NAME", arity = "0..1", description = "Only this one.") @Nullable String name) {
+        try (Session session = mesh.sessionOfOneRegion()) {
+            GetServiceStatusResponse status = QuorumServiceStatus.ask(
+                    session, Texts.of(name), mesh.streams().err());
+            mesh.print(status, () -> ServiceTexts.status(status, mesh.streams()));
+        }
+        return 0;
+    }
+
+    @Command(description = "Shows the peers of a service in the order in which they are called.")
+    int resolve(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin ClientPlace place) {
+        return mesh.view(
+                DiscoveryServiceGrpc.getResolveServiceMethod(),
+                ResolveServiceRequest.newBuilder()
+                        .setName(name)
+                        .setRegion(place.region)
+                        .setZone(place.zone)
+                        .build(),
+                response -> ServiceTexts.endpoints(response, mesh.streams()));
+    }
+
+    @Command(
+            description = "Prints the file with which an xDS client finds this quorum.",
+            footer = {"", "The file names this context's credential: use the client's own context."})
+    @IgnoredOptions({"--consistency", "--node"})
+    int bootstrap(
+            @Parameters(paramLabel = "CLIENT", description = "grpc-java, grpc (other languages) or envoy.")
+                    String client,
+            @Option(
+                            names = "--id",
+                            paramLabel = "NAME",
+                            description = "Of the client, in status and logs. Default: CLIENT.")
+                    @Nullable
+                    String id,
+            @Mixin ClientPlace place) {
+        try (Session session = mesh.sessionOfOneRegion()) {
+            mesh.streams()
+                    .out()
+                    .print(new XdsBootstrap(session.context(), id == null ? client : id, place.region, place.zone)
+                            .of(client));
+        }
+        return 0;
+    }
+
+    @Command(description = "Lists the records of services in order of name.")
+    int list(
+            @Mixin ListFlags flags,
+            @Option(
+                            names = {"-l", "--selector"},
+                            paramLabel = "SELECTOR",
+                            description = "By the services' own labels.")
+                    @Nullable
+                    String selector,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name.") @Nullable
+                    String search) {
+        return mesh.list(
+                DiscoveryServiceGrpc.getListServicesMethod(),
+                ListServicesRequest.newBuilder()
+                        .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                        .setLabelSelector(Texts.of(selector))
+                        .setSearch(Texts.of(search))
+                        .build(),
+                Service.class,
+                ServiceTexts.SERVICES,
+                flags);
+    }
+
+    @Command(description = "Shows the record of a service.")
+    int get(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+        return mesh.show(
+                DiscoveryServiceGrpc.getGetServiceMethod(),
+                GetServiceRequest.newBuilder().setName(name).build(),
+                GetServiceResponse::getService);
+    }
+
+    @Command(description = "Makes a service, or replaces it: what is not given gets its default.")
+    int put(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Mixin ServiceFields fields,
+            @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                DiscoveryServiceGrpc.getPutServiceMethod(),
+                PutServiceRequest.newBuilder()
+                        .setService(fields.service(name, mesh.streams()))
+                        .build(),
+                flags);
+    }
+
+    @Command(description = "Deletes the record of a service; a role of that name takes its place.")
+    int delete(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                DiscoveryServiceGrpc.getDeleteServiceMethod(),
+                DeleteServiceRequest.newBuilder().setName(name).build(),
+                flags,
+                "delete",
+                name);
+    }
+
+    static final class ClientPlace {
+        @Option(names = "--region", paramLabel = "REGION", description = "Where the client is.")
+        String region = "";
+
+        @Option(names = "--zone", paramLabel = "ZONE", description = "Where the client is.")
+        String zone = "";
+    }
+}

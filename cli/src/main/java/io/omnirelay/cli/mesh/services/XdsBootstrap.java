@@ -1,0 +1,130 @@
+package io.omnirelay.cli.mesh.services;
+
+import static io.omnirelay.cli.output.Json.quote;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.Endpoint;
+import io.omnirelay.cli.common.OptionValues;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The bootstrap files of xDS clients. They name the files of a credential, and hold no secret. */
+record XdsBootstrap(ClientContext context, String id, String region, String zone) {
+    private static final String GRPC = """
+            {
+              "node": {"id": %s, "locality": {"region": %s, "zone": %s}},
+              "xds_servers": [%s]
+            }
+            """;
+
+    private static final String GRPC_SERVER = """
+            {
+                "server_uri": %s,
+                "server_features": ["xds_v3"],
+                "channel_creds": [{"type": "%s", "config": {
+                  %s
+                }}]
+              }""";
+
+    String of(String client) {
+        return switch (client) {
+            case "grpc-java" ->
+                grpc(
+                        "meshkit",
+                        Stream.of("meshkit:///"
+                                + addresses()
+                                        .collect(Collectors.joining(","))
+                                        .replace("[", "%5B")
+                                        .replace("]", "%5D")));
+            case "grpc" -> {
+                requireCertificate(client);
+                yield grpc("tls", addresses());
+            }
+            case "envoy" -> {
+                requireCertificate(client);
+                yield envoy();
+            }
+            default -> throw OptionValues.invalid("CLIENT", client, "grpc-java, grpc or envoy");
+        };
+    }
+
+    private void requireCertificate(String client) {
+        if (context.certificate() == null || context.ca() == null) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    client + " needs a certificate and a CA, and this context lacks one",
+                    "Get them by: omnirelay mesh bootstrap join; then name its directory with --context.");
+        }
+    }
+
+    private Stream<String> addresses() {
+        return context.endpoints().stream()
+                .map(node ->
+                        (node.host().contains(":") ? "[" + node.host() + "]" : node.host()) + ":" + node.grpcPort());
+    }
+
+    private String grpc(String credentials, Stream<String> servers) {
+        StringJoiner files = new StringJoiner(",\n      ");
+        add(files, "ca_certificate_file", context.ca());
+        add(files, "certificate_file", context.certificate());
+        add(files, "private_key_file", context.key());
+        add(files, "token_file", context.certificate() == null ? context.tokenFile() : null);
+        return String.format(
+                Locale.ROOT,
+                GRPC,
+                quote(id),
+                quote(region),
+                quote(zone),
+                servers.map(server -> String.format(Locale.ROOT, GRPC_SERVER, quote(server), credentials, files))
+                        .collect(Collectors.joining(", ")));
+    }
+
+    private static void add(StringJoiner files, String key, @Nullable Path file) {
+        if (file != null) {
+            files.add(quote(key) + ": " + path(file));
+        }
+    }
+
+    private String envoy() {
+        String nodes = context.endpoints().stream()
+                .map(node -> "- endpoint: {address: {socket_address: {address: " + quote(node.host()) + ", port_value: "
+                        + node.grpcPort() + "}}}")
+                .collect(Collectors.joining("\n        "));
+        String names = context.endpoints().stream()
+                .map(Endpoint::host)
+                .distinct()
+                .map(host -> "- {san_type: " + (host.matches("[0-9.]+|.*:.*") ? "IP_ADDRESS" : "DNS")
+                        + ", matcher: {exact: " + quote(host) + "}}")
+                .collect(Collectors.joining("\n            "));
+        try (InputStream template = Objects.requireNonNull(XdsBootstrap.class.getResourceAsStream("envoy.yaml"))) {
+            return String.format(
+                    Locale.ROOT,
+                    new String(template.readAllBytes(), StandardCharsets.UTF_8),
+                    quote(id),
+                    quote(region),
+                    quote(zone),
+                    nodes,
+                    path(context.certificate()),
+                    path(context.key()),
+                    path(context.ca()),
+                    names);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static String path(@Nullable Path file) {
+        return quote(Objects.requireNonNull(file).toAbsolutePath().toString());
+    }
+}

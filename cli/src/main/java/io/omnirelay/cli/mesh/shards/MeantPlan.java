@@ -1,0 +1,90 @@
+package io.omnirelay.cli.mesh.shards;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ListRebalancePlansRequest;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.RebalancePlan;
+import io.meshkit.v1.RebalanceServiceGrpc;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The plan that a command means: one named by its id, or the only open one of a namespace, or of all. */
+final class MeantPlan {
+    private static final Pattern ID = Pattern.compile(".+\\.\\d+");
+    private static final String LIST = "omnirelay mesh shards rebalance list";
+
+    private MeantPlan() {}
+
+    /**
+     * The id of an open plan.
+     *
+     * @param given a plan's id or a namespace; null: of all namespaces
+     * @throws RegistryException if there is none, or more than one
+     */
+    static String open(Session session, @Nullable String given) {
+        return given != null && isId(given) ? given : only(open(plans(session, given)), given);
+    }
+
+    /** As {@link #open}; if no plan of the namespace is open, the newest that has ended. */
+    static String newest(Session session, @Nullable String given) {
+        if (given != null && isId(given)) {
+            return given;
+        }
+        List<RebalancePlan> plans = plans(session, given);
+        List<RebalancePlan> open = open(plans);
+        return open.isEmpty() && given != null
+                ? plans.stream()
+                        .max(Comparator.comparingLong(plan -> plan.getMeta().getCreateRevision()))
+                        .map(RebalancePlan::getId)
+                        .orElseThrow(() -> none(given))
+                : only(open, given);
+    }
+
+    private static boolean isId(String given) {
+        return ID.matcher(given).matches();
+    }
+
+    private static List<RebalancePlan> plans(Session session, @Nullable String namespace) {
+        return session.client()
+                .pages(
+                        RebalanceServiceGrpc.getListRebalancePlansMethod(),
+                        session.reading(ListRebalancePlansRequest.newBuilder()
+                                .setPage(PageRequest.newBuilder().setSize(100))
+                                .setNamespace(Texts.of(namespace))
+                                .build()),
+                        session.settings())
+                .records(RebalancePlan.class)
+                .toList();
+    }
+
+    private static List<RebalancePlan> open(List<RebalancePlan> plans) {
+        return plans.stream().filter(plan -> !plan.hasEndedAt()).toList();
+    }
+
+    private static String only(List<RebalancePlan> open, @Nullable String namespace) {
+        if (open.isEmpty()) {
+            throw none(namespace);
+        }
+        if (open.size() > 1) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "several plans are open: "
+                            + open.stream().map(RebalancePlan::getId).collect(Collectors.joining(", ")),
+                    "Name one of them.");
+        }
+        return open.getFirst().getId();
+    }
+
+    private static RegistryException none(@Nullable String namespace) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND,
+                namespace == null ? "no plan is open" : "no plan of " + namespace + " is open",
+                "Those that have ended: " + LIST + ". A new one: omnirelay mesh shards rebalance plan NAMESPACE.");
+    }
+}

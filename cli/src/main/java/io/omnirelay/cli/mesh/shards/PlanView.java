@@ -1,0 +1,80 @@
+package io.omnirelay.cli.mesh.shards;
+
+import io.meshkit.v1.RebalanceMove;
+import io.meshkit.v1.RebalancePlan;
+import io.meshkit.v1.RebalancePlanState;
+import io.meshkit.v1.WatchResponse;
+import io.omnirelay.cli.mesh.tables.RebalanceTexts;
+import io.omnirelay.cli.mesh.watch.NotedView;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.util.HashSet;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Shows people a plan at work: a row per move that has ended, and how far it is. */
+final class PlanView extends NotedView {
+    private final Table<RebalanceMove>.Printer printer;
+    private final Progress progress;
+    private final Set<String> told = new HashSet<>();
+    private @Nullable RebalancePlan plan;
+
+    PlanView(Streams streams) {
+        super(streams);
+        this.printer = RebalanceTexts.MOVES.printer(streams);
+        this.progress = new Progress(streams);
+    }
+
+    @Override
+    public void received(WatchResponse message) {
+        PlanWatch.plans(message).forEach(newer -> {
+            // Of what was over before, only failures are still of interest.
+            boolean all = plan != null;
+            plan = newer;
+            for (RebalanceMove move : newer.getMovesList()) {
+                if (hasEnded(move)
+                        && told.add(move.getShardId())
+                        && (all || move.getState() == RebalanceMove.State.FAILED)) {
+                    progress.clear();
+                    printer.add(move);
+                }
+            }
+            if (message.hasChange()) {
+                printer.finishIfAny();
+            }
+        });
+        idle();
+    }
+
+    private static boolean hasEnded(RebalanceMove move) {
+        return move.getState() != RebalanceMove.State.PENDING && move.getState() != RebalanceMove.State.MOVING;
+    }
+
+    @Override
+    public void idle() {
+        if (plan == null) {
+            return;
+        }
+        String state = plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_PENDING
+                ? "waits to be approved"
+                : Names.of(plan.getState());
+        progress.show(Progress.bar(plan.getId(), RebalanceTexts.ended(plan), plan.getMovesCount()) + "  " + state + ", "
+                + RebalanceTexts.count(plan, RebalanceMove.State.MOVING) + " moving");
+    }
+
+    @Override
+    public void end() {
+        progress.clear();
+        printer.finishIfAny();
+        if (plan != null) {
+            streams()
+                    .out()
+                    .println("plan " + plan.getId() + ": " + Names.of(plan.getState()) + ", "
+                            + RebalanceTexts.count(plan, RebalanceMove.State.DONE) + " of " + plan.getMovesCount()
+                            + " moved, " + RebalanceTexts.count(plan, RebalanceMove.State.SKIPPED) + " skipped, "
+                            + RebalanceTexts.count(plan, RebalanceMove.State.FAILED) + " failed");
+        }
+    }
+}

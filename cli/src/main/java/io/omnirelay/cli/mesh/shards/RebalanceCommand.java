@@ -1,0 +1,291 @@
+package io.omnirelay.cli.mesh.shards;
+
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ApproveRebalancePlanRequest;
+import io.meshkit.v1.CancelRebalancePlanRequest;
+import io.meshkit.v1.CreateRebalancePlanRequest;
+import io.meshkit.v1.GetRebalancePlanRequest;
+import io.meshkit.v1.ListRebalancePlansRequest;
+import io.meshkit.v1.ListRebalanceStatusRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.PauseRebalancePlanRequest;
+import io.meshkit.v1.RebalanceMove;
+import io.meshkit.v1.RebalancePlan;
+import io.meshkit.v1.RebalancePlanMutationResponse;
+import io.meshkit.v1.RebalancePlanState;
+import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.ResumeRebalancePlanRequest;
+import io.meshkit.v1.RollbackRebalancePlanRequest;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.RebalanceTexts;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Streams.Rows;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh shards rebalance}. */
+@Command(
+        name = "rebalance",
+        description = "How evenly shards are spread, and the plans that move them.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class RebalanceCommand {
+    private static final String PLAN = "The plan's id, or its namespace. Default: the only plan that is open.";
+
+    @ParentCommand
+    ShardsCommand shards;
+
+    @Command(description = "Shows how the shards of each namespace are spread, and what the registry does about it.")
+    int status(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "NAMESPACE",
+                            description = "With what each node has. Default: all.")
+                    @Nullable
+                    String namespace) {
+        Streams streams = shards.mesh.streams();
+        return shards.mesh.view(
+                RebalanceServiceGrpc.getListRebalanceStatusMethod(),
+                ListRebalanceStatusRequest.newBuilder()
+                        .setNamespace(Texts.of(namespace))
+                        .build(),
+                response -> {
+                    RebalanceTexts.STATUSES.print(response.getStatusesList(), streams);
+                    if (namespace != null && streams.rows() != Rows.NAMES) {
+                        response.getStatusesList().forEach(status -> {
+                            streams.out().println();
+                            RebalanceTexts.LOADS.print(status.getLoadsList(), streams);
+                        });
+                    }
+                });
+    }
+
+    @Command(
+            description = "Plans the best moves for a namespace now, or the given ones, and shows them.",
+            footer = {"", "Nothing moves before the plan is approved: by --approve, or by the command of that name."})
+    int plan(
+            @Parameters(paramLabel = "NAMESPACE", description = "The namespace.") String namespace,
+            @Option(
+                            names = "--move",
+                            paramLabel = "SHARD=NODE",
+                            description = "Move this shard there. Repeatable. Default: the registry finds the moves.")
+                    @Nullable
+                    Map<String, String> moves,
+            @Option(
+                            names = "--force",
+                            description = "As much as perfect balance needs, at once, whatever the policy says on how"
+                                    + " much and when.")
+                    boolean force,
+            @Option(names = "--approve", description = "Begin at once.") boolean approve,
+            @Mixin MutationFlags flags) {
+        CreateRebalancePlanRequest.Builder request =
+                CreateRebalancePlanRequest.newBuilder().setNamespace(namespace).setForce(force);
+        if (moves != null) {
+            moves.forEach((shard, node) -> request.addMoves(RebalanceMove.newBuilder()
+                    .setShardId(shard)
+                    .setToNodeId(node)
+                    .setReason(flags.reason)));
+        }
+        try (Session session = shards.mesh.session()) {
+            RebalancePlanMutationResponse response =
+                    session.call(RebalanceServiceGrpc.getCreateRebalancePlanMethod(), request.build(), flags.options());
+            boolean waits = isPending(response.getRebalancePlan()) && !flags.changesNothing();
+            if (approve && waits) {
+                response = approve(session, response.getRebalancePlan().getId(), flags);
+            }
+            show(response, waits && !approve);
+        }
+        return 0;
+    }
+
+    private static boolean isPending(RebalancePlan plan) {
+        return plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_PENDING && plan.getMovesCount() > 0;
+    }
+
+    private RebalancePlanMutationResponse approve(Session session, String id, MutationFlags flags) {
+        MutationOptions options = flags.options();
+        String requestId = options.getRequestId();
+        try {
+            return session.call(
+                    RebalanceServiceGrpc.getApproveRebalancePlanMethod(),
+                    ApproveRebalancePlanRequest.newBuilder().setId(id).build(),
+                    options.toBuilder()
+                            .clearIfMatch()
+                            .setRequestId(requestId.isEmpty() ? "" : requestId + ".approve")
+                            .build());
+        } catch (RegistryException e) {
+            shards.mesh.streams().err().println("plan " + id + " is made, and waits to be approved");
+            throw e;
+        }
+    }
+
+    private void show(RebalancePlanMutationResponse response, boolean waits) {
+        shards.mesh.shown(RebalanceServiceGrpc.getCreateRebalancePlanMethod(), response);
+        Streams streams = shards.mesh.streams();
+        RebalancePlan plan = response.getRebalancePlan();
+        if (shards.mesh.global().format() != Format.TABLE
+                || streams.rows() == Rows.NAMES
+                || !response.getResult().getApprovalId().isEmpty()) {
+            return;
+        }
+        streams.out().println();
+        RebalanceTexts.print(plan, streams);
+        if (waits) {
+            streams.out().println();
+            streams.out().println("To begin: omnirelay mesh shards rebalance approve " + plan.getId());
+        }
+    }
+
+    @Command(description = "Begins with the moves of a plan.")
+    int approve(
+            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
+            @Mixin MutationFlags flags) {
+        return change(
+                plan,
+                RebalanceServiceGrpc.getApproveRebalancePlanMethod(),
+                id -> ApproveRebalancePlanRequest.newBuilder().setId(id).build(),
+                flags,
+                "");
+    }
+
+    @Command(description = "Lets no further move begin; those that have begun end.")
+    int pause(
+            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
+            @Mixin MutationFlags flags) {
+        return change(
+                plan,
+                RebalanceServiceGrpc.getPauseRebalancePlanMethod(),
+                id -> PauseRebalancePlanRequest.newBuilder().setId(id).build(),
+                flags,
+                "");
+    }
+
+    @Command(description = "Goes on with a paused plan.")
+    int resume(
+            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
+            @Mixin MutationFlags flags) {
+        return change(
+                plan,
+                RebalanceServiceGrpc.getResumeRebalancePlanMethod(),
+                id -> ResumeRebalancePlanRequest.newBuilder().setId(id).build(),
+                flags,
+                "");
+    }
+
+    @Command(description = "Ends a plan for good. What has moved stays where it is.")
+    int cancel(
+            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
+            @Mixin MutationFlags flags) {
+        return change(
+                plan,
+                RebalanceServiceGrpc.getCancelRebalancePlanMethod(),
+                id -> CancelRebalancePlanRequest.newBuilder().setId(id).build(),
+                flags,
+                "cancel");
+    }
+
+    @Command(description = "Ends a plan, and moves back at once what it has moved. Also for plans that have ended.")
+    int rollback(
+            @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
+            @Mixin MutationFlags flags) {
+        return change(
+                plan,
+                RebalanceServiceGrpc.getRollbackRebalancePlanMethod(),
+                id -> RollbackRebalancePlanRequest.newBuilder().setId(id).build(),
+                flags,
+                "roll back");
+    }
+
+    /** @param confirmed the verb to confirm; empty: none */
+    private <Q extends Message> int change(
+            @Nullable String plan,
+            MethodDescriptor<Q, RebalancePlanMutationResponse> method,
+            Function<String, Q> request,
+            MutationFlags flags,
+            String confirmed) {
+        try (Session session = shards.mesh.session()) {
+            String id = MeantPlan.open(session, plan);
+            if (!confirmed.isEmpty()) {
+                flags.confirm(confirmed, id, shards.mesh.streams());
+            }
+            shards.mesh.mutate(session, method, request.apply(id), flags);
+        }
+        return 0;
+    }
+
+    @Command(
+            description = "Shows the moves of a plan as they end, until the plan has ended.",
+            exitCodeListHeading = "Exit codes:%n",
+            exitCodeList = {"0:The plan is completed.", "1:Moves have failed.", "6:It was cancelled."})
+    int watch(
+            @Parameters(
+                            arity = "0..1",
+                            paramLabel = "PLAN",
+                            description =
+                                    "Its id, or its namespace for the newest. Default: the only one that is open.")
+                    @Nullable
+                    String plan) {
+        String id;
+        try (Session session = shards.mesh.session()) {
+            id = MeantPlan.newest(session, plan);
+        }
+        return PlanWatch.run(shards.mesh, id);
+    }
+
+    @Command(description = "Lists plans: those that are open, and the newest that have ended.")
+    int list(
+            @Mixin ListFlags flags,
+            @Option(
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE")
+                    @Nullable
+                    String namespace,
+            @Option(
+                            names = "--state",
+                            paramLabel = "STATE",
+                            split = ",",
+                            description = "pending, executing, paused, completed, failed, cancelled.")
+                    @Nullable
+                    List<String> states) {
+        return shards.mesh.list(
+                RebalanceServiceGrpc.getListRebalancePlansMethod(),
+                ListRebalancePlansRequest.newBuilder()
+                        .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                        .setNamespace(Texts.of(namespace))
+                        .addAllStatesValue(Texts.numbers(RebalancePlanState.getDescriptor(), states))
+                        .build(),
+                RebalancePlan.class,
+                RebalanceTexts.PLANS,
+                flags);
+    }
+
+    @Command(description = "Shows a plan: its moves with their reasons, and what each node has before and after.")
+    int show(@Parameters(paramLabel = "PLAN", description = "The plan's id.") String plan) {
+        Streams streams = shards.mesh.streams();
+        return shards.mesh.view(
+                RebalanceServiceGrpc.getGetRebalancePlanMethod(),
+                GetRebalancePlanRequest.newBuilder().setId(plan).build(),
+                response -> {
+                    RebalanceTexts.PLANS.print(List.of(response.getRebalancePlan()), streams);
+                    if (streams.rows() != Rows.NAMES) {
+                        streams.out().println();
+                        RebalanceTexts.print(response.getRebalancePlan(), streams);
+                    }
+                });
+    }
+}

@@ -1,0 +1,92 @@
+package io.omnirelay.cli.mesh.shards;
+
+import io.meshkit.v1.DeleteRebalancePolicyRequest;
+import io.meshkit.v1.GetRebalancePolicyRequest;
+import io.meshkit.v1.GetRebalancePolicyResponse;
+import io.meshkit.v1.ListRebalancePoliciesRequest;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.PutRebalancePolicyRequest;
+import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.RebalanceServiceGrpc;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.RebalanceTexts;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh shards rebalance policy}. */
+@Command(
+        name = "policy",
+        description = "How the shards of each namespace are spread.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+public final class RebalancePolicyCommand {
+    private static final String NAMESPACE = "The namespace.";
+
+    @ParentCommand
+    RebalanceCommand rebalance;
+
+    private MeshCommand mesh() {
+        return rebalance.shards.mesh;
+    }
+
+    @Command(description = "Lists policies in order of namespace.")
+    int list(
+            @Mixin ListFlags flags,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the namespace.") @Nullable
+                    String search) {
+        return mesh().list(
+                        RebalanceServiceGrpc.getListRebalancePoliciesMethod(),
+                        ListRebalancePoliciesRequest.newBuilder()
+                                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                                .setSearch(Texts.of(search))
+                                .build(),
+                        RebalancePolicy.class,
+                        RebalanceTexts.POLICIES,
+                        flags);
+    }
+
+    @Command(description = "Shows the policy of a namespace. A limit of 0 is the default.")
+    int get(@Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace) {
+        return mesh().show(
+                        RebalanceServiceGrpc.getGetRebalancePolicyMethod(),
+                        GetRebalancePolicyRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build(),
+                        GetRebalancePolicyResponse::getRebalancePolicy);
+    }
+
+    @Command(description = "Makes the policy of a namespace, or replaces it: what is not given gets its default.")
+    int put(
+            @Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace,
+            @Mixin RebalancePolicyFields fields,
+            @Mixin MutationFlags flags) {
+        return mesh().mutate(
+                        RebalanceServiceGrpc.getPutRebalancePolicyMethod(),
+                        PutRebalancePolicyRequest.newBuilder()
+                                .setRebalancePolicy(fields.policy(namespace, mesh().streams()))
+                                .build(),
+                        flags);
+    }
+
+    @Command(description = "Deletes the policy of a namespace: its shards then stay where they are.")
+    int delete(
+            @Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace,
+            @Mixin MutationFlags flags) {
+        return mesh().mutate(
+                        RebalanceServiceGrpc.getDeleteRebalancePolicyMethod(),
+                        DeleteRebalancePolicyRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build(),
+                        flags,
+                        "delete",
+                        namespace);
+    }
+}

@@ -1,0 +1,210 @@
+package io.omnirelay.cli.mesh.shards;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.v1.MaintenanceWindow;
+import io.meshkit.v1.OwnerSource;
+import io.meshkit.v1.RebalanceMode;
+import io.meshkit.v1.RebalancePolicy;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Streams;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** A rebalance policy's fields as options. What is not given gets the registry's default. */
+final class RebalancePolicyFields {
+    private static final Pattern WINDOW = Pattern.compile("(?:([a-z,]+)@)?(\\d\\d:\\d\\d)\\+(\\w+)");
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "The fields from YAML or JSON; - for standard input. Other options win.")
+    @Nullable
+    String file;
+
+    @Option(
+            names = "--mode",
+            paramLabel = "MODE",
+            description = "automatic (default), approval: plans wait until somebody approves them, or manual: shards"
+                    + " move only when somebody asks for it.")
+    @Nullable
+    String mode;
+
+    @Option(
+            names = "--owners",
+            paramLabel = "SOURCE",
+            description = "Who gets the shards: workers (default), processes that claim them, or peers.")
+    @Nullable
+    String owners;
+
+    @Option(names = "--peer-selector", paramLabel = "SELECTOR", description = "With --owners peers: by their labels.")
+    @Nullable
+    String peerSelector;
+
+    @Option(names = "--strategy", paramLabel = "ID", description = "The placement strategy to prefer. Default: none.")
+    @Nullable
+    String strategy;
+
+    @Option(names = "--exclude", paramLabel = "NODE", split = ",", description = "Gets no shards. Repeatable.")
+    @Nullable
+    List<String> excluded;
+
+    @Option(names = "--prefer", paramLabel = "NODE", split = ",", description = "Gets them rather. Repeatable.")
+    @Nullable
+    List<String> preferred;
+
+    @Option(
+            names = "--weight",
+            paramLabel = "SCORER=0-100",
+            split = ",",
+            description =
+                    "How much counts: load (default 10), locality (5), preference (3), health (3), placement (1).")
+    @Nullable
+    Map<String, Double> weights;
+
+    @Option(
+            names = "--tolerance",
+            paramLabel = "PERCENT",
+            description = "A node so much above its fair share is left alone. Default: 10.")
+    @Nullable
+    Integer tolerance;
+
+    @Option(
+            names = "--settle-time",
+            paramLabel = "TIME",
+            description = "How long it must be uneven before the registry plans. Default: 10s.")
+    @Nullable
+    String settleTime;
+
+    @Option(names = "--cooldown", paramLabel = "TIME", description = "Between two of its plans. Default: 30s.")
+    @Nullable
+    String cooldown;
+
+    @Option(
+            names = "--plan-percent-max",
+            paramLabel = "PERCENT",
+            description = "Of the shards, so many in one plan. Default: 10.")
+    @Nullable
+    Integer planPercentMax;
+
+    @Option(names = "--in-flight-max", paramLabel = "N", description = "Shards that move at once. Default: 64.")
+    @Nullable
+    Integer inFlightMax;
+
+    @Option(
+            names = "--in-flight-per-node-max",
+            paramLabel = "N",
+            description = "Of these, to or from one node. Default: 16.")
+    @Nullable
+    Integer inFlightPerNodeMax;
+
+    @Option(
+            names = "--moves-per-hour-max",
+            paramLabel = "N",
+            description = "Moves for balance within an hour. Default: no limit.")
+    @Nullable
+    Integer movesPerHourMax;
+
+    @Option(
+            names = "--move-timeout",
+            paramLabel = "TIME",
+            description = "How long a holder may take to let go of a shard. Default: 1m.")
+    @Nullable
+    String moveTimeout;
+
+    @Option(
+            names = "--window",
+            paramLabel = "[DAYS@]HH:MM+TIME",
+            description = "When balancing may begin, in UTC: sat,sun@02:00+4h. Repeatable. Default: always.")
+    @Nullable
+    List<String> windows;
+
+    @Option(names = "--description", paramLabel = "TEXT")
+    @Nullable
+    String description;
+
+    /** The policy with the given options. */
+    RebalancePolicy policy(String namespace, Streams streams) {
+        RebalancePolicy.Builder policy = RebalancePolicy.newBuilder();
+        Texts.merge(file, policy, streams);
+        policy.setNamespace(namespace);
+        who(policy);
+        howMuch(policy);
+        when(policy);
+        if (description != null) {
+            policy.setDescription(description);
+        }
+        return policy.build();
+    }
+
+    private void who(RebalancePolicy.Builder policy) {
+        if (mode != null) {
+            policy.setModeValue(Names.parse(RebalanceMode.getDescriptor(), mode).getNumber());
+        }
+        if (owners != null) {
+            policy.setOwnersValue(
+                    Names.parse(OwnerSource.getDescriptor(), owners).getNumber());
+        }
+        if (peerSelector != null) {
+            policy.setPeerSelector(peerSelector);
+        }
+        if (strategy != null) {
+            policy.setStrategyId(strategy);
+        }
+        policy.addAllExcludedNodes(Texts.of(excluded)).addAllPreferredNodes(Texts.of(preferred));
+        if (weights != null) {
+            policy.putAllScorerWeights(weights);
+        }
+    }
+
+    private void howMuch(RebalancePolicy.Builder policy) {
+        if (tolerance != null) {
+            policy.setTolerancePercent(tolerance);
+        }
+        if (planPercentMax != null) {
+            policy.setPlanPercentMax(planPercentMax);
+        }
+        if (inFlightMax != null) {
+            policy.setInFlightMax(inFlightMax);
+        }
+        if (inFlightPerNodeMax != null) {
+            policy.setInFlightPerNodeMax(inFlightPerNodeMax);
+        }
+        if (movesPerHourMax != null) {
+            policy.setMovesPerHourMax(movesPerHourMax);
+        }
+    }
+
+    private void when(RebalancePolicy.Builder policy) {
+        if (settleTime != null) {
+            policy.setSettleTime(Texts.duration("--settle-time", settleTime));
+        }
+        if (cooldown != null) {
+            policy.setCooldown(Texts.duration("--cooldown", cooldown));
+        }
+        if (moveTimeout != null) {
+            policy.setMoveTimeout(Texts.duration("--move-timeout", moveTimeout));
+        }
+        Texts.of(windows).forEach(text -> policy.addWindows(window(text)));
+    }
+
+    private static MaintenanceWindow window(String text) {
+        Matcher matcher = WINDOW.matcher(text);
+        if (!matcher.matches()) {
+            throw OptionValues.invalid("--window", text, "[DAYS@]HH:MM+TIME, for example 02:00+4h or sat,sun@02:00+4h");
+        }
+        String days = matcher.group(1);
+        return MaintenanceWindow.newBuilder()
+                .addAllDays(days == null ? List.of() : Arrays.asList(days.split(",")))
+                .setStart(matcher.group(2))
+                .setLength(Durations.fromMillis(
+                        OptionValues.duration("--window", matcher.group(3)).toMillis()))
+                .build();
+    }
+}

@@ -1,0 +1,246 @@
+package io.omnirelay.cli.mesh.shards;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.v1.ClaimShardsRequest;
+import io.meshkit.v1.GetWorkerRequest;
+import io.meshkit.v1.GetWorkerResponse;
+import io.meshkit.v1.ListWorkersRequest;
+import io.meshkit.v1.OwnershipServiceGrpc;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.RegisterWorkerRequest;
+import io.meshkit.v1.ReleaseShardsRequest;
+import io.meshkit.v1.RemoveWorkerRequest;
+import io.meshkit.v1.RetireWorkerRequest;
+import io.meshkit.v1.ShardClaim;
+import io.meshkit.v1.ShardClaimOutcome;
+import io.meshkit.v1.ShardClaimsResponse;
+import io.meshkit.v1.Worker;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.ListFlags;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.RebalanceTexts;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Table;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh workers}. */
+@Command(
+        name = "workers",
+        description = {
+            "The processes that work on shards.",
+            "In Java the SDK does all of this; these commands are for scripts and other languages."
+        },
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
+public final class WorkersCommand {
+    private static final Table<ShardClaimOutcome> OUTCOMES = Table.<ShardClaimOutcome>builder()
+            .name("SHARD", ShardClaimOutcome::getShardId)
+            .state("OUTCOME", outcome -> Names.of(outcome.getKind()))
+            .number("EPOCH", ShardClaimOutcome::getEpoch)
+            .text("HOLDER", ShardClaimOutcome::getHolderNodeId)
+            .build();
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    /** Names a worker. */
+    static class WorkerId {
+        @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace whose shards it works on.")
+        String namespace;
+
+        @Parameters(index = "1", paramLabel = "NODE", description = "The id of its peer.")
+        String node;
+
+        String name() {
+            return namespace + "/" + node;
+        }
+    }
+
+    /** What proves that the caller is the worker. */
+    static final class LeaseFlag {
+        @Option(names = "--lease", paramLabel = "ID", description = "Only if this is the worker's lease.")
+        long id;
+    }
+
+    /** Names a worker and shards with their epochs. */
+    static final class Claims extends WorkerId {
+        @Parameters(
+                index = "2..*",
+                arity = "1..*",
+                paramLabel = "SHARD=EPOCH",
+                description = "To claim: the shard's owner epoch. To release: the epoch that the claim has told.")
+        Map<String, Long> shards;
+
+        List<ShardClaim> list() {
+            return shards.entrySet().stream()
+                    .map(shard -> ShardClaim.newBuilder()
+                            .setShardId(shard.getKey())
+                            .setEpoch(shard.getValue())
+                            .build())
+                    .toList();
+        }
+    }
+
+    @Command(description = "Lists workers in order of namespace and node.")
+    int list(
+            @Mixin ListFlags flags,
+            @Option(
+                            names = {"-n", "--namespace"},
+                            paramLabel = "NAMESPACE")
+                    @Nullable
+                    String namespace,
+            @Option(names = "--node-id", paramLabel = "PEER") @Nullable String peer,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the node's id.") @Nullable
+                    String search) {
+        return mesh.list(
+                OwnershipServiceGrpc.getListWorkersMethod(),
+                ListWorkersRequest.newBuilder()
+                        .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                        .setNamespace(Texts.of(namespace))
+                        .setNodeId(Texts.of(peer))
+                        .setSearch(Texts.of(search))
+                        .build(),
+                Worker.class,
+                RebalanceTexts.WORKERS,
+                flags);
+    }
+
+    @Command(description = "Shows one worker.")
+    int get(@Mixin WorkerId id) {
+        return mesh.show(
+                OwnershipServiceGrpc.getGetWorkerMethod(),
+                GetWorkerRequest.newBuilder()
+                        .setNamespace(id.namespace)
+                        .setNodeId(id.node)
+                        .build(),
+                GetWorkerResponse::getWorker);
+    }
+
+    @Command(
+            description = "Makes a worker: from now on the registry gives it shards.",
+            footer = {"", "It must keep its lease alive: omnirelay mesh leaders renew LEASE."})
+    int register(
+            @Mixin WorkerId id,
+            @Option(
+                            names = "--lease-ttl",
+                            paramLabel = "TIME",
+                            required = true,
+                            description = "1s to 24h. When its lease ends, its shards go to others.")
+                    String leaseTtl,
+            @Option(
+                            names = "--weight",
+                            paramLabel = "NUMBER",
+                            description = "Its share beside the others'. Default: 1.")
+                    double weight,
+            @Option(
+                            names = "--capacity",
+                            paramLabel = "NUMBER",
+                            description =
+                                    "How much it takes: the sum of the shards' capacity hints. Default: no limit.")
+                    double capacity,
+            @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Repeatable.") @Nullable
+                    Map<String, String> labels,
+            @Mixin MutationFlags flags) {
+        Worker.Builder worker = Worker.newBuilder()
+                .setNamespace(id.namespace)
+                .setNodeId(id.node)
+                .setWeight(weight)
+                .setCapacity(capacity);
+        if (labels != null) {
+            worker.getMetaBuilder().putAllLabels(labels);
+        }
+        return mesh.mutate(
+                OwnershipServiceGrpc.getRegisterWorkerMethod(),
+                RegisterWorkerRequest.newBuilder()
+                        .setWorker(worker)
+                        .setLeaseTtl(Texts.duration("--lease-ttl", leaseTtl))
+                        .build(),
+                flags);
+    }
+
+    @Command(description = "Has a worker's shards moved to others. It works on each until it has released it.")
+    int retire(@Mixin WorkerId id, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                OwnershipServiceGrpc.getRetireWorkerMethod(),
+                RetireWorkerRequest.newBuilder()
+                        .setNamespace(id.namespace)
+                        .setNodeId(id.node)
+                        .setLeaseId(lease.id)
+                        .build(),
+                flags);
+    }
+
+    @Command(
+            description = {
+                "Ends a worker and its lease. Others may have its shards at once:",
+                "make sure that its process works on none any more."
+            })
+    int remove(@Mixin WorkerId id, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
+        return mesh.mutate(
+                OwnershipServiceGrpc.getRemoveWorkerMethod(),
+                RemoveWorkerRequest.newBuilder()
+                        .setNamespace(id.namespace)
+                        .setNodeId(id.node)
+                        .setLeaseId(lease.id)
+                        .build(),
+                flags,
+                "remove",
+                id.name());
+    }
+
+    @Command(
+            description = "Says that a worker begins with shards. It may only work on those that it then holds.",
+            exitCodeListHeading = "Exit codes:%n",
+            exitCodeList = {"0:It holds all of them.", "6:It does not hold all of them: the table says why."})
+    int claim(@Mixin Claims claims, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
+        ClaimShardsRequest request = ClaimShardsRequest.newBuilder()
+                .setNamespace(claims.namespace)
+                .setNodeId(claims.node)
+                .setLeaseId(lease.id)
+                .addAllShards(claims.list())
+                .build();
+        try (Session session = mesh.session()) {
+            ShardClaimsResponse response =
+                    session.call(OwnershipServiceGrpc.getClaimShardsMethod(), request, flags.options());
+            outcomes(response);
+            return response.getOutcomesList().stream()
+                            .allMatch(outcome -> outcome.getKind() == ShardClaimOutcome.Kind.HELD)
+                    ? 0
+                    : ErrorCode.PRECONDITION_FAILED.exitCode();
+        }
+    }
+
+    @Command(description = "Says that a worker has stopped working on shards: others may begin.")
+    int release(@Mixin Claims claims, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
+        ReleaseShardsRequest request = ReleaseShardsRequest.newBuilder()
+                .setNamespace(claims.namespace)
+                .setNodeId(claims.node)
+                .setLeaseId(lease.id)
+                .addAllShards(claims.list())
+                .build();
+        try (Session session = mesh.session()) {
+            outcomes(session.call(OwnershipServiceGrpc.getReleaseShardsMethod(), request, flags.options()));
+        }
+        return 0;
+    }
+
+    private void outcomes(ShardClaimsResponse response) {
+        if (mesh.global().format() != Format.TABLE
+                || !response.getResult().getApprovalId().isEmpty()) {
+            mesh.shown(OwnershipServiceGrpc.getClaimShardsMethod(), response);
+            return;
+        }
+        OUTCOMES.print(response.getOutcomesList(), mesh.streams());
+    }
+}

@@ -1,0 +1,58 @@
+package io.omnirelay.cli.mesh.tables;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.v1.ProbeResult;
+import io.meshkit.v1.ProbeResults;
+import io.meshkit.v1.ProbeState;
+import io.omnirelay.cli.common.GlobalOptions;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+
+/** Results of probes, as people see them. */
+public final class ProbeTexts {
+    private static final Table<ProbeResult> RESULTS = Table.<ProbeResult>builder()
+            .name("PROBE", ProbeResult::getProbe)
+            .heavy("SOURCE", ProbeResult::getSource)
+            .state("STATE", ProbeTexts::state)
+            .text(
+                    "UTC",
+                    result -> result.hasTime()
+                            ? DateTimeFormatter.ISO_LOCAL_TIME.format(
+                                    Instant.ofEpochSecond(result.getTime().getSeconds())
+                                            .atZone(ZoneOffset.UTC))
+                            : "")
+            .number("MS", result -> Durations.toMillis(result.getLatency()))
+            .prose("MESSAGE", ProbeResult::getMessage)
+            .build();
+
+    private ProbeTexts() {}
+
+    public static void print(List<ProbeResult> results, GlobalOptions global, Streams streams) {
+        ProbeResults all = ProbeResults.newBuilder().addAllResults(results).build();
+        switch (global.format()) {
+            case JSON -> streams.out().println(Json.of(all));
+            case YAML -> streams.out().print(Json.yamlOf(all));
+            case TABLE -> RESULTS.print(results, streams.with(global.rows()));
+        }
+    }
+
+    public static int exitCode(List<ProbeResult> results) {
+        return results.stream().allMatch(ProbeResult::getOk) ? 0 : ErrorCode.PRECONDITION_FAILED.exitCode();
+    }
+
+    public static String state(ProbeResult result) {
+        if (result.getState() == ProbeState.PROBE_STATE_FAILING) {
+            return result.getOk() ? "recovering" : "failing";
+        }
+        if (!result.hasTime()) {
+            return "pending";
+        }
+        return result.getOk() ? "healthy" : "failed";
+    }
+}

@@ -1,0 +1,155 @@
+package io.omnirelay.cli.mesh.tables;
+
+import io.meshkit.v1.MaintenanceWindow;
+import io.meshkit.v1.RebalanceMove;
+import io.meshkit.v1.RebalancePlan;
+import io.meshkit.v1.RebalancePolicy;
+import io.meshkit.v1.RebalanceStatus;
+import io.meshkit.v1.SimulatedLoad;
+import io.meshkit.v1.Worker;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.Visible;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+
+/** How the spreading of shards is shown to people. */
+public final class RebalanceTexts {
+    public static final Table<RebalancePlan> PLANS = Table.<RebalancePlan>builder()
+            .name("PLAN", RebalancePlan::getId)
+            .state("STATE", plan -> Names.of(plan.getState()))
+            .heavy("MOVES", RebalanceTexts::progress)
+            .number("FAILED", plan -> count(plan, RebalanceMove.State.FAILED))
+            .text("MADE", plan -> Names.of(plan.getCreatedAt()))
+            .text("BY", RebalancePlan::getCreatedBy)
+            .text("ENDED", plan -> Names.of(plan.getEndedAt()))
+            .text("TAKES-BACK", RebalancePlan::getRollbackOf)
+            .build();
+
+    public static final Table<RebalanceStatus> STATUSES = Table.<RebalanceStatus>builder()
+            .name("NAMESPACE", RebalanceStatus::getNamespace)
+            .state("STATE", status -> camelCase(Names.of(status.getState())))
+            .number("SHARDS", RebalanceStatus::getShards)
+            .number("UNOWNED", RebalanceStatus::getUnownedShards)
+            .number("MOVING", RebalanceStatus::getMovingShards)
+            .number("UNEVEN", status -> number(status.getImbalancePercent()) + " %")
+            .text("PLAN", RebalanceStatus::getPlanId)
+            .prose("DETAIL", RebalanceStatus::getDetail)
+            .build();
+
+    public static final Table<RebalancePolicy> POLICIES = Table.<RebalancePolicy>builder()
+            .name("NAMESPACE", RebalancePolicy::getNamespace)
+            .heavy("MODE", policy -> policy.getModeValue() == 0 ? "automatic" : Names.of(policy.getMode()))
+            .heavy("OWNERS", policy -> policy.getOwnersValue() == 0 ? "workers" : Names.of(policy.getOwners()))
+            .text("EXCLUDED", policy -> String.join(",", policy.getExcludedNodesList()))
+            .text("WINDOWS", policy -> windows(policy.getWindowsList()))
+            .number("REVISION", policy -> policy.getMeta().getModRevision())
+            .prose("DESCRIPTION", RebalancePolicy::getDescription)
+            .build();
+
+    public static final Table<RebalanceMove> MOVES = Table.<RebalanceMove>builder()
+            .name("SHARD", RebalanceMove::getShardId)
+            .heavy("FROM", RebalanceMove::getFromNodeId)
+            .heavy("TO", RebalanceMove::getToNodeId)
+            .state("STATE", move -> name(move.getState()))
+            .prose("REASON", RebalanceTexts::why)
+            .text("SCORES", RebalanceTexts::scores)
+            .build();
+
+    public static final Table<Worker> WORKERS = Table.<Worker>builder()
+            .name("NAMESPACE", Worker::getNamespace)
+            .name("NODE", Worker::getNodeId)
+            .state("STATE", worker -> worker.getRetiring() ? "retiring" : "active")
+            .number("LEASE", worker -> worker.getLease().getId())
+            .text("TTL", worker -> Names.of(worker.getLease().getTtl()))
+            .number("WEIGHT", worker -> worker.getWeight() == 0 ? "1" : number(worker.getWeight()))
+            .text("CAPACITY", worker -> worker.getCapacity() == 0 ? "" : number(worker.getCapacity()))
+            .number("REVISION", worker -> worker.getMeta().getModRevision())
+            .build();
+
+    public static final Table<SimulatedLoad> LOADS = Table.<SimulatedLoad>builder()
+            .text("NODE", SimulatedLoad::getNodeId)
+            .number("SHARDS", SimulatedLoad::getCurrentShards)
+            .number("PROPOSED", SimulatedLoad::getProposedShards)
+            .number("FAIR", load -> String.format(Locale.ROOT, "%.1f", load.getFairShards()))
+            .number("CAPACITY", load -> String.format(Locale.ROOT, "%.1f", load.getCurrentCapacity()))
+            .number("PROPOSED CAPACITY", load -> String.format(Locale.ROOT, "%.1f", load.getProposedCapacity()))
+            .build();
+
+    private RebalanceTexts() {}
+
+    /** The whole plan: what moves and why, and what the nodes have before and after. */
+    public static void print(RebalancePlan plan, Streams streams) {
+        if (plan.getMovesCount() == 0) {
+            return;
+        }
+        MOVES.print(plan.getMovesList(), streams);
+        streams.out().println();
+        RebalanceTexts.LOADS.print(plan.getLoadsList(), streams);
+    }
+
+    /** What a move's state is called; unlike other enums, the first one has a meaning. */
+    static String name(RebalanceMove.State state) {
+        return state.name().toLowerCase(Locale.ROOT);
+    }
+
+    public static long count(RebalancePlan plan, RebalanceMove.State state) {
+        return plan.getMovesList().stream()
+                .filter(move -> move.getState() == state)
+                .count();
+    }
+
+    /** How many of the moves have ended, in whatever way. */
+    public static long ended(RebalancePlan plan) {
+        return plan.getMovesCount()
+                - count(plan, RebalanceMove.State.PENDING)
+                - count(plan, RebalanceMove.State.MOVING);
+    }
+
+    private static String progress(RebalancePlan plan) {
+        return ended(plan) + "/" + plan.getMovesCount();
+    }
+
+    private static String why(RebalanceMove move) {
+        return move.getDetail().isEmpty() ? move.getReason() : move.getDetail();
+    }
+
+    private static String scores(RebalanceMove move) {
+        StringJoiner scores = new StringJoiner(" ");
+        new TreeMap<>(move.getScoresMap()).forEach((scorer, score) -> scores.add(scorer + "=" + number(score)));
+        return scores.toString();
+    }
+
+    private static String windows(List<MaintenanceWindow> windows) {
+        StringJoiner all = new StringJoiner(" ");
+        windows.forEach(window ->
+                all.add((window.getDaysCount() == 0 ? "" : String.join(",", window.getDaysList()) + "@")
+                        + window.getStart() + "+" + Names.of(window.getLength()).replace(" ", "")));
+        return Visible.line(all.toString());
+    }
+
+    /** At most two decimals, and none that say nothing. */
+    static String number(double value) {
+        return BigDecimal.valueOf(value)
+                .setScale(2, RoundingMode.HALF_UP)
+                .stripTrailingZeros()
+                .toPlainString();
+    }
+
+    /** {@code plan_pending} becomes {@code planPending}. */
+    private static String camelCase(String name) {
+        StringBuilder camel = new StringBuilder();
+        for (String word : name.split("_")) {
+            camel.append(
+                    camel.isEmpty() || word.isEmpty()
+                            ? word
+                            : Character.toUpperCase(word.charAt(0)) + word.substring(1));
+        }
+        return camel.toString();
+    }
+}

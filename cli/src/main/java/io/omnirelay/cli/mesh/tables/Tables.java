@@ -1,0 +1,169 @@
+package io.omnirelay.cli.mesh.tables;
+
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.DeniedAttempt;
+import io.meshkit.v1.Leadership;
+import io.meshkit.v1.NamespaceQuota;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerVersions;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardDiff;
+import io.meshkit.v1.ShardHistory;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Table;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The columns of each kind of record. */
+public final class Tables {
+    public static final Table<Peer> PEERS = Table.<Peer>builder()
+            .name("ID", Peer::getId)
+            .state("STATE", p -> p.getQuarantined() ? "quarantined" : Names.of(p.getAdminState()))
+            .state("STATUS", p -> Names.of(p.getStatus()))
+            .text("ROLE", Peer::getRole)
+            .text("CLUSTER", Peer::getClusterId)
+            .text("REGION", Peer::getRegion)
+            .text("ZONE", Peer::getZone)
+            .text("MESH", Peer::getMeshVersion)
+            .number("REVISION", p -> p.getMeta().getModRevision())
+            .prose("LABELS", p -> labels(p.getMeta()))
+            .build();
+
+    public static final Table<Cluster> CLUSTERS = Table.<Cluster>builder()
+            .name("ID", Cluster::getId)
+            .state("STATE", c -> Names.of(c.getState()))
+            .text("REGION", Cluster::getRegion)
+            .number("PRIORITY", Cluster::getPriority)
+            .text("READY", c -> c.getReady() ? "yes" : "no")
+            .number("EPOCH", Cluster::getFailoverEpoch)
+            .text("OWNERS", c -> String.join(",", c.getOwnersList()))
+            .number("REVISION", c -> c.getMeta().getModRevision())
+            .build();
+
+    public static final Table<Shard> SHARDS = Table.<Shard>builder()
+            .name("NAMESPACE", Shard::getNamespace)
+            .name("SHARD", Shard::getShardId)
+            .state("STATUS", s -> Names.of(s.getStatus()))
+            .heavy("OWNER", Shard::getOwnerNodeId)
+            .heavy("HOLDER", s -> s.getHolder().getNodeId())
+            .text("LEADER", Shard::getLeaderId)
+            .text("STRATEGY", Shard::getStrategyId)
+            .number("EPOCH", Shard::getOwnerEpoch)
+            .text("CHECKSUM", Shard::getChecksum)
+            .number("REVISION", s -> s.getMeta().getModRevision())
+            .build();
+
+    public static final Table<ShardDiff> DIFFS = Table.<ShardDiff>builder()
+            .number("REVISION", ShardDiff::getPosition)
+            .name("NAMESPACE", diff -> either(diff).getNamespace())
+            .name("SHARD", diff -> either(diff).getShardId())
+            .heavy("CHANGE", diff -> !diff.hasPrevious() ? "created" : diff.hasCurrent() ? "changed" : "deleted")
+            .text("PREVIOUS", diff -> diff.getPrevious().getOwnerNodeId())
+            .text("OWNER", diff -> diff.getCurrent().getOwnerNodeId())
+            .text("HOLDER", diff -> diff.getCurrent().getHolder().getNodeId())
+            .text("ACTOR", diff -> diff.getHistory().getActor())
+            .text("TICKET", diff -> diff.getHistory().getChangeTicket())
+            .prose("REASON", diff -> diff.getHistory().getReason())
+            .build();
+
+    private static Shard either(ShardDiff diff) {
+        return diff.hasCurrent() ? diff.getCurrent() : diff.getPrevious();
+    }
+
+    public static final Table<ShardHistory> HISTORY = Table.<ShardHistory>builder()
+            .number("REVISION", ShardHistory::getRevision)
+            .number("VERSION", ShardHistory::getVersion)
+            .text("CHANGED", h -> Names.of(h.getChangedAt()))
+            .text("ACTOR", ShardHistory::getActor)
+            .text("PREVIOUS", ShardHistory::getPreviousOwnerNodeId)
+            .text("OWNER", ShardHistory::getOwnerNodeId)
+            .text("HOLDER", ShardHistory::getHolderNodeId)
+            .state("STATUS", h -> h.getDeleted() ? "deleted" : Names.of(h.getStatus()))
+            .number("EPOCH", ShardHistory::getOwnerEpoch)
+            .text("TICKET", ShardHistory::getChangeTicket)
+            .prose("REASON", ShardHistory::getReason)
+            .build();
+
+    public static final Table<ConfigDocument> CONFIG = Table.<ConfigDocument>builder()
+            .name("NAME", ConfigDocument::getName)
+            .number("VERSION", c -> c.getMeta().getVersion())
+            .number("REVISION", c -> c.getMeta().getModRevision())
+            .text("UPDATED", c -> Names.of(c.getMeta().getUpdatedAt()))
+            .text("BY", c -> c.getMeta().getUpdatedBy())
+            .text("TICKET", c -> c.getMeta().getChangeTicket())
+            .build();
+
+    public static final Table<Leadership> LEADERSHIPS = Table.<Leadership>builder()
+            .name("SCOPE", Leadership::getScope)
+            .text("KIND", Leadership::getKind)
+            .heavy("LEADER", Leadership::getLeaderId)
+            .number("TERM", Leadership::getTerm)
+            .number("TOKEN", Leadership::getFencingToken)
+            .number("LEASE", Leadership::getLeaseId)
+            .text("SINCE", l -> l.hasIssuedAt() ? Names.of(l.getIssuedAt()) : "")
+            .number("WAITING", Leadership::getCandidatesCount)
+            .number("REVISION", l -> l.getMeta().getModRevision())
+            .build();
+
+    public static final Table<PeerVersions> VERSIONS = Table.<PeerVersions>builder()
+            .name("PEER", PeerVersions::getPeerId)
+            .text("ROLE", PeerVersions::getRole)
+            .text("CLUSTER", PeerVersions::getClusterId)
+            .text("MESH", PeerVersions::getMeshVersion)
+            .text("WIRE", v -> String.join(",", v.getWireVersionsList()))
+            .text("API", v -> String.join(",", v.getApiVersionsList()))
+            .text("CAPABILITIES", v -> String.join(",", v.getCapabilitiesList()))
+            .build();
+
+    public static final Table<AuditEntry> AUDIT = Table.<AuditEntry>builder()
+            .number("REVISION", AuditEntry::getRevision)
+            .text("TIME", a -> Names.of(a.getTime()))
+            .heavy("ACTOR", AuditEntry::getActor)
+            .heavy("VERB", AuditEntry::getVerb)
+            .heavy("RECORD", a -> a.getDeniedCount() > 0 ? denied(a.getDeniedList()) : changes(a.getChangesList()))
+            .text("TICKET", AuditEntry::getChangeTicket)
+            .prose("REASON", AuditEntry::getReason)
+            .build();
+
+    public static final Table<NamespaceQuota> QUOTAS = Table.<NamespaceQuota>builder()
+            .text("NAMESPACE", NamespaceQuota::getNamespace)
+            .number("SHARDS-MAX", NamespaceQuota::getShardsMax)
+            .number("REVISION", quota -> quota.getMeta().getModRevision())
+            .text("DESCRIPTION", NamespaceQuota::getDescription)
+            .build();
+
+    private Tables() {}
+
+    private static String changes(List<RecordChange> changes) {
+        if (changes.isEmpty()) {
+            return "";
+        }
+        RecordChange first = changes.get(0);
+        String more = changes.size() > 1 ? " +" + (changes.size() - 1) : "";
+        return first.getKind() + " " + first.getName() + more;
+    }
+
+    /** {@code denied 12: bob CordonPeer +2}. */
+    private static String denied(List<DeniedAttempt> attempts) {
+        long count = attempts.stream().mapToLong(DeniedAttempt::getCount).sum();
+        DeniedAttempt first = attempts.get(0);
+        String more = attempts.size() > 1 ? " +" + (attempts.size() - 1) : "";
+        return "denied " + count + ": " + first.getActor() + " " + first.getVerb() + more;
+    }
+
+    private static String labels(RecordMeta meta) {
+        StringBuilder text = new StringBuilder();
+        for (Map.Entry<String, String> label : new TreeMap<>(meta.getLabelsMap()).entrySet()) {
+            text.append(text.isEmpty() ? "" : ",")
+                    .append(label.getKey())
+                    .append('=')
+                    .append(label.getValue());
+        }
+        return text.toString();
+    }
+}

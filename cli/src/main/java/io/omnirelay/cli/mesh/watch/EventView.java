@@ -1,0 +1,72 @@
+package io.omnirelay.cli.mesh.watch;
+
+import io.meshkit.v1.WatchChange;
+import io.meshkit.v1.WatchEvent;
+import io.meshkit.v1.WatchResponse;
+import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.util.Locale;
+
+/** Shows events to people: a row per changed record of any kind. */
+public final class EventView extends NotedView {
+    private record Row(long revision, WatchChange change, String event, String kind, String name) {}
+
+    private static final Table<Row> TABLE = Table.<Row>builder()
+            .number("REVISION", Row::revision)
+            .heavy("EVENT", Row::event)
+            .heavy("KIND", Row::kind)
+            .name("NAME", Row::name)
+            .text("TIME", row -> row.change().hasTime() ? Names.of(row.change().getTime()) : "")
+            .text("ACTOR", row -> row.change().getActor())
+            .text("VERB", row -> row.change().getVerb())
+            .text("TICKET", row -> row.change().getChangeTicket())
+            .prose("REASON", row -> row.change().getReason())
+            .build();
+
+    private final Table<Row>.Printer printer;
+
+    public EventView(Streams streams) {
+        super(streams);
+        this.printer = TABLE.printer(streams);
+    }
+
+    @Override
+    public void received(WatchResponse message) {
+        switch (message.getEventCase()) {
+            case STATE ->
+                message.getState()
+                        .getRecordsList()
+                        .forEach(record -> printer.add(new Row(
+                                message.getRevision(),
+                                WatchChange.getDefaultInstance(),
+                                "state",
+                                record.getRecordCase().name().toLowerCase(Locale.ROOT),
+                                RecordKind.nameOf(record))));
+            case CHANGE -> {
+                WatchChange change = message.getChange();
+                for (WatchEvent event : change.getEventsList()) {
+                    printer.add(new Row(
+                            message.getRevision(),
+                            change,
+                            Names.of(event.getType()),
+                            event.getKind(),
+                            event.getName()));
+                }
+                printer.finish();
+            }
+            default -> {}
+        }
+    }
+
+    @Override
+    public void idle() {
+        printer.finishIfAny();
+    }
+
+    @Override
+    public void end() {
+        printer.finish();
+    }
+}

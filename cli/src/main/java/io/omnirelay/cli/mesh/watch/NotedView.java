@@ -1,0 +1,46 @@
+package io.omnirelay.cli.mesh.watch;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ResyncReason;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
+
+/** Reports changes of the connection on standard error, so that the output holds records only. */
+public abstract class NotedView implements WatchView {
+    private final Streams streams;
+    private boolean lost;
+
+    public NotedView(Streams streams) {
+        this.streams = streams;
+    }
+
+    public Streams streams() {
+        return streams;
+    }
+
+    @Override
+    public void resync(ResyncReason reason, String detail) {
+        note("begins anew with the whole state: " + detail);
+    }
+
+    @Override
+    public void connected(String node) {
+        if (lost) {
+            note("goes on at " + node);
+        }
+        lost = false;
+    }
+
+    @Override
+    public void disconnected(RegistryException cause) {
+        if (!lost) {
+            note("connection lost, trying again: " + cause.detail().getMessage());
+        }
+        lost = true;
+    }
+
+    private void note(String text) {
+        streams.err().println("watch: " + Visible.line(text));
+        streams.err().flush();
+    }
+}

@@ -1,0 +1,162 @@
+package io.omnirelay.cli.ops.audit;
+
+import io.grpc.MethodDescriptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.CountAuditRequest;
+import io.meshkit.v1.CountAuditResponse;
+import io.meshkit.v1.ListAuditRequest;
+import io.meshkit.v1.ListAuditResponse;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.ReadLevel;
+import io.meshkit.v1.ReadOptions;
+import io.meshkit.v1.RevisionRange;
+import io.omnirelay.cli.common.Session;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Reads the audit history from one revision to another, each revision exactly once.
+ *
+ * <p>Each page is a new list request that starts where the last page ended. The history never changes, so this needs no
+ * cursor, which could expire on the way through ten million entries.
+ */
+public final class AuditWalk {
+    private static final int PAGE_SIZE = 500;
+
+    private final Session session;
+
+    public AuditWalk(Session session) {
+        this.session = session;
+    }
+
+    /** The number of entries, and the revision of the oldest. */
+    public CountAuditResponse count() {
+        return session.call(AuditServiceGrpc.getCountAuditMethod(), CountAuditRequest.getDefaultInstance());
+    }
+
+    /** The newest revision; 0 if there is none. */
+    public static long newest(CountAuditResponse count) {
+        return count.getEntries() == 0 ? 0 : count.getOldestRevision() + count.getEntries() - 1;
+    }
+
+    /** The revision before the oldest entry that is kept; the newest revision if none is kept. */
+    public static long beforeOldest(CountAuditResponse count) {
+        if (count.getEntries() == 0) {
+            return count.getReadInfo().getRevision();
+        }
+        return (count.getEarlierCount() > 0 ? count.getEarlier(0).getFirst() : count.getOldestRevision()) - 1;
+    }
+
+    /** The count of all entries, including those from before a restore. */
+    public static CountAuditResponse total(CountAuditResponse count) {
+        long earlier = count.getEarlierList().stream()
+                .mapToLong(range -> range.getLast() - range.getFirst() + 1)
+                .sum();
+        return earlier == 0
+                ? count
+                : count.toBuilder()
+                        .setEntries(count.getEntries() + earlier)
+                        .setOldestRevision(beforeOldest(count) + 1)
+                        .build();
+    }
+
+    /** @param to inclusive; less than {@code from} if there are none */
+    public record Revisions(long from, long to) {}
+
+    /** The revisions that are still kept and match the times of the filter. */
+    public Revisions within(ListAuditRequest filter, CountAuditResponse count) {
+        long newest = newest(count);
+        long from = beforeOldest(count) + 1;
+        if (!filter.hasSince() && !filter.hasUntil()) {
+            return new Revisions(from, newest);
+        }
+        ListAuditRequest.Builder one = ListAuditRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setSize(1))
+                .setFromRevision(from)
+                .setToRevision(newest);
+        if (filter.hasSince()) {
+            one.setSince(filter.getSince());
+        }
+        if (filter.hasUntil()) {
+            one.setUntil(filter.getUntil());
+        }
+        if (newest == 0) {
+            return new Revisions(1, 0);
+        }
+        ListAuditResponse first = session.call(AuditServiceGrpc.getListAuditMethod(), one.build());
+        ListAuditResponse last = session.call(
+                AuditServiceGrpc.getListAuditMethod(), one.setDescending(true).build());
+        return first.getEntriesCount() == 0 || last.getEntriesCount() == 0
+                ? new Revisions(1, 0)
+                : new Revisions(
+                        first.getEntries(0).getRevision(), last.getEntries(0).getRevision());
+    }
+
+    /**
+     * Passes every entry to the reader, in order, until it returns false.
+     *
+     * @param to inclusive; must exist on some node
+     * @throws RegistryException COMPACTED if entries were removed meanwhile, CORRUPTION if one is missing
+     */
+    public void each(long from, long to, Predicate<AuditEntry> reader) {
+        long next = from;
+        while (next <= to) {
+            ListAuditResponse page = page(next, to);
+            if (page.getEntriesCount() == 0) {
+                requireSkipped(next, to);
+                return;
+            }
+            for (AuditEntry entry : page.getEntriesList()) {
+                if (entry.getRevision() != next) {
+                    requireSkipped(next, entry.getRevision() - 1);
+                }
+                if (!reader.test(entry)) {
+                    return;
+                }
+                next = entry.getRevision() + 1;
+            }
+        }
+    }
+
+    private ListAuditResponse page(long from, long to) {
+        MethodDescriptor<ListAuditRequest, ListAuditResponse> list = AuditServiceGrpc.getListAuditMethod();
+        ListAuditRequest request = ListAuditRequest.newBuilder()
+                // Regardless of the requested consistency: a node that lags behind would seem to have lost entries.
+                .setRead(ReadOptions.newBuilder()
+                        .setLevel(ReadLevel.READ_LEVEL_AT_LEAST)
+                        .setMinRevision(to))
+                .setPage(PageRequest.newBuilder().setSize(PAGE_SIZE))
+                .setFromRevision(from)
+                .setToRevision(to)
+                .build();
+        return session.client().call(list, request, session.settings());
+    }
+
+    /** Requires that the revisions never existed, because a restore or recovery has skipped them. */
+    private void requireSkipped(long first, long last) {
+        CountAuditResponse count = count();
+        List<RevisionRange> earlier = count.getEarlierList();
+        for (int i = 0; i < earlier.size(); i++) {
+            long next = i + 1 < earlier.size() ? earlier.get(i + 1).getFirst() : count.getOldestRevision();
+            if (earlier.get(i).getLast() < first && first <= last && last < next) {
+                return;
+            }
+        }
+        throw missing(first, beforeOldest(count) + 1);
+    }
+
+    private static RegistryException missing(long revision, long oldest) {
+        return oldest > revision
+                ? RegistryException.of(
+                        ErrorCode.COMPACTED,
+                        "audit entry " + revision + " is no longer kept",
+                        "The oldest kept is " + oldest + ".")
+                : RegistryException.of(
+                        ErrorCode.CORRUPTION,
+                        "the audit history has no entry of revision " + revision,
+                        "Compare the nodes: omnirelay quorum hash.");
+    }
+}

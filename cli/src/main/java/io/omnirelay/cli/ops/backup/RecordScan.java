@@ -1,0 +1,109 @@
+package io.omnirelay.cli.ops.backup;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.BlockingWatch;
+import io.meshkit.client.WatchSettings;
+import io.meshkit.client.WatchSignal;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.WatchOptions;
+import io.meshkit.v1.WatchRequest;
+import io.meshkit.v1.WatchResponse;
+import io.meshkit.v1.WatchStart;
+import io.omnirelay.cli.common.Session;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads records as of one revision, by a watch that ends with its initial state.
+ *
+ * @param node the only one to ask; null: any
+ */
+public record RecordScan(Session session, @Nullable String node) {
+    private static final Duration SILENCE = Duration.ofSeconds(30);
+
+    /** The connection broke before all records had arrived. A part of them is of no use. */
+    public static final class Interrupted extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        private final RegistryException reason;
+
+        Interrupted(RegistryException reason) {
+            super(reason);
+            this.reason = reason;
+        }
+
+        public RegistryException reason() {
+            return reason;
+        }
+    }
+
+    /** The records of one revision, which can be read once. */
+    public record Records(BlockingWatch watch, long revision) implements AutoCloseable {
+        /** @throws Interrupted if the connection breaks */
+        public void forEach(Consumer<RegistryRecord> each) {
+            for (WatchResponse message = next(watch, true); !message.hasSynced(); message = next(watch, true)) {
+                message.getState().getRecordsList().forEach(each);
+            }
+        }
+
+        @Override
+        public void close() {
+            watch.close();
+        }
+    }
+
+    /** @param kinds empty: all */
+    public Records open(List<String> kinds) {
+        WatchRequest request = WatchRequest.newBuilder()
+                .addAllKinds(kinds)
+                .setWatch(WatchOptions.newBuilder()
+                        .setStart(WatchStart.WATCH_START_INITIAL_STATE)
+                        .setUntilSynced(true))
+                .build();
+        BlockingWatch watch = session.client()
+                .blockingWatch(
+                        session.reading(request),
+                        WatchSettings.DEFAULT.withResync(false).withNode(node));
+        try {
+            return new Records(watch, next(watch, false).getRevision());
+        } catch (RuntimeException e) {
+            watch.close();
+            throw e;
+        }
+    }
+
+    /** @param begun whether a part has arrived already */
+    private static WatchResponse next(BlockingWatch watch, boolean begun) {
+        try {
+            long giveUpNanos = System.nanoTime() + SILENCE.toNanos();
+            RegistryException trouble = null;
+            while (System.nanoTime() - giveUpNanos < 0) {
+                switch (watch.next(SILENCE)) {
+                    case WatchSignal.Received received
+                    when !received.message().hasBookmark() -> {
+                        return received.message();
+                    }
+                    case WatchSignal.Disconnected from -> {
+                        trouble = from.cause();
+                        if (begun) {
+                            throw new Interrupted(trouble);
+                        }
+                    }
+                    case null, default -> {}
+                }
+            }
+            throw trouble != null
+                    ? trouble
+                    : RegistryException.of(
+                            ErrorCode.DEADLINE_EXCEEDED,
+                            "the registry has sent nothing for " + SILENCE.toSeconds() + " s",
+                            "Look at it: omnirelay quorum status.");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);
+        }
+    }
+}

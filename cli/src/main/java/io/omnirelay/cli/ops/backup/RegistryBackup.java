@@ -1,0 +1,254 @@
+package io.omnirelay.cli.ops.backup;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.AuditChain;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.BackupHeader;
+import io.meshkit.v1.CredentialHash;
+import io.meshkit.v1.GetAuditEntryRequest;
+import io.meshkit.v1.GetStateHashRequest;
+import io.meshkit.v1.GetStateHashResponse;
+import io.meshkit.v1.ListCredentialHashesRequest;
+import io.meshkit.v1.ListCredentialHashesResponse;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.SnapshotServiceGrpc;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.audit.AuditWalk;
+import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.snapshot.BackupFile;
+import io.omnirelay.cli.snapshot.BackupWriter;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.io.UncheckedIOException;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Reads the registry into a backup: all records as of one revision, by a watch, and the audit history; or the history
+ * alone.
+ *
+ * <p>It takes what a node has to spare: the watch sends no faster than the backup is written. Thread: one.
+ */
+final class RegistryBackup {
+    private final Session session;
+    private final AuditWalk walk;
+    private final RecordScan scan;
+    private final Progress progress;
+    private final PrintStream err;
+    private final String clusterId;
+    private final long bytesPerSecond;
+    private final long begunNanos = System.nanoTime();
+    private long bytes;
+    private long records;
+    private boolean mayReadHashes = true;
+
+    /**
+     * Where a backup starts.
+     *
+     * @param after        the revision before its first audit entry; negative: it starts with the oldest one kept
+     * @param hash         of the audit chain at that revision; empty if that is not known
+     * @param lastSequence of the newest file in its directory
+     */
+    record Start(String historyId, long after, ByteString hash, long lastSequence) {
+        static Start ofNewHistory(long lastSequence) {
+            return new Start(
+                    HexFormat.of().toHexDigits(new SecureRandom().nextInt()), -1, ByteString.EMPTY, lastSequence);
+        }
+
+        static Start after(BackupFile file, long lastSequence) {
+            return new Start(file.header().getHistoryId(), file.revision(), file.endHash(), lastSequence);
+        }
+
+        /** The same history, from another revision. */
+        Start from(long other) {
+            return new Start(historyId, other, ByteString.EMPTY, lastSequence);
+        }
+    }
+
+    /** @param bytesPerSecond before compression; 0: no limit */
+    RegistryBackup(Session session, Streams streams, String clusterId, long bytesPerSecond) {
+        this.session = session;
+        this.walk = new AuditWalk(session);
+        this.scan = new RecordScan(session, session.settings().node());
+        this.progress = new Progress(streams);
+        this.err = streams.err();
+        this.clusterId = clusterId;
+        this.bytesPerSecond = bytesPerSecond;
+    }
+
+    /** Whether the registry has passed the revision, but no longer keeps its audit entry. */
+    boolean hasCompacted(long revision) {
+        return revision <= AuditWalk.beforeOldest(walk.count());
+    }
+
+    /** The audit chain's hash at the revision; empty if the registry has not reached it, or no longer keeps it. */
+    Optional<ByteString> hashAt(long revision) {
+        try {
+            return Optional.of(session.call(
+                            AuditServiceGrpc.getGetAuditEntryMethod(),
+                            GetAuditEntryRequest.newBuilder()
+                                    .setRevision(revision)
+                                    .build())
+                    .getEntry()
+                    .getHash());
+        } catch (RegistryException e) {
+            if (Set.of(ErrorCode.NOT_FOUND, ErrorCode.COMPACTED, ErrorCode.INVALID_REQUEST)
+                    .contains(e.code())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Writes the history since the start. */
+    void writeIncrement(PrintStream out, Start start) {
+        GetStateHashResponse state = state();
+        try {
+            BackupHeader header =
+                    header(state, state.getReadInfo().getRevision(), start).build();
+            BackupWriter writer = new BackupWriter(out, header);
+            writeRest(writer, out, header);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            progress.clear();
+        }
+    }
+
+    /**
+     * Writes all records, and the history since the start.
+     *
+     * @throws RecordScan.Interrupted if the connection breaks before all records have arrived
+     */
+    void writeFull(PrintStream out, Start start) {
+        GetStateHashResponse state = state();
+        Start from = start.after() < 0 ? start.from(AuditWalk.beforeOldest(walk.count())) : start;
+        records = 0;
+        try (RecordScan.Records all = scan.open(List.of())) {
+            BackupHeader header =
+                    header(state, all.revision(), from).setFull(true).build();
+            BackupWriter writer = new BackupWriter(out, header);
+            all.forEach(record -> {
+                written(() -> writer.record(record));
+                progress.show("saving: " + ++records + " records");
+                pace(out, record.getSerializedSize());
+            });
+            writeRest(writer, out, header);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            progress.clear();
+        }
+    }
+
+    private GetStateHashResponse state() {
+        return session.call(QuorumServiceGrpc.getGetStateHashMethod(), GetStateHashRequest.getDefaultInstance());
+    }
+
+    private BackupHeader.Builder header(GetStateHashResponse state, long revision, Start start) {
+        long stateRevision = state.getReadInfo().getRevision();
+        ByteString endHash = revision == stateRevision
+                ? ByteString.copyFrom(HexFormat.of().parseHex(state.getChainHash()))
+                : hashAt(revision).orElse(ByteString.EMPTY);
+        long nowMs = session.clock().nowMs();
+        return BackupHeader.newBuilder()
+                .setClusterId(clusterId)
+                .setHistoryId(start.historyId())
+                .setRevision(revision)
+                .setHistoryAfter(Math.min(start.after(), revision))
+                .setStartHash(start.after() == 0 ? AuditChain.ROOT : start.hash())
+                .setEndHash(endHash)
+                .setTime(Timestamps.fromMillis(nowMs))
+                .setSequence(Math.max(nowMs, start.lastSequence() + 1))
+                .setRecordDigest(state.getRecordDigest())
+                .setCounters(state.getCounters().toBuilder()
+                        .setRevision(stateRevision)
+                        .setTime(Timestamps.fromMillis(nowMs)));
+    }
+
+    private void writeRest(BackupWriter writer, PrintStream out, BackupHeader header) throws IOException {
+        // Only a node that reports the digest has the verb for the hashes.
+        if (header.getRecordDigest().isEmpty()) {
+            warnOfHashes("the node runs a version that cannot list them");
+        } else if (mayReadHashes) {
+            writeHashes(writer);
+        }
+        long[] entries = {0};
+        walk.each(header.getHistoryAfter() + 1, header.getRevision(), entry -> {
+            written(() -> writer.entry(entry));
+            progress.show("saving history: " + ++entries[0] + " entries");
+            pace(out, entry.getSerializedSize());
+            return true;
+        });
+        writer.end();
+    }
+
+    private void writeHashes(BackupWriter writer) throws IOException {
+        String key = "";
+        do {
+            ListCredentialHashesResponse page;
+            try {
+                page = session.call(
+                        SnapshotServiceGrpc.getListCredentialHashesMethod(),
+                        ListCredentialHashesRequest.newBuilder()
+                                .setAfterKey(key)
+                                .build());
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.FORBIDDEN) {
+                    throw e;
+                }
+                warnOfHashes("that needs mesh.admin");
+                return;
+            }
+            for (CredentialHash hash : page.getHashesList()) {
+                writer.credential(hash);
+            }
+            key = page.getNextKey();
+        } while (!key.isEmpty());
+    }
+
+    private void warnOfHashes(String reason) {
+        if (mayReadHashes) {
+            progress.clear();
+            err.println("warning: the backup has no hashes of tokens, because " + reason
+                    + ". After a recovery from it, tokens must be issued again.");
+        }
+        mayReadHashes = false;
+    }
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    /** The stream notes its failure, which its owner reports. */
+    private static void written(Step step) {
+        try {
+            step.run();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private void pace(PrintStream out, long more) {
+        bytes += more;
+        if (out.checkError()) {
+            // A full disk: go no further. The reason is with the stream's owner.
+            throw new UncheckedIOException(new IOException("the backup cannot be written"));
+        }
+        if (bytesPerSecond > 0) {
+            double dueNanos = bytes * 1e9 / bytesPerSecond;
+            long aheadNanos = (long) dueNanos - (System.nanoTime() - begunNanos);
+            if (aheadNanos > 0) {
+                LockSupport.parkNanos(aheadNanos);
+            }
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.omnirelay.cli.ops.backup;
+
+import com.google.protobuf.ByteString;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.CountAuditResponse;
+import io.meshkit.v1.GetQuorumStatusRequest;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.audit.AuditWalk;
+import io.omnirelay.cli.ops.backup.RegistryBackup.Start;
+import io.omnirelay.cli.output.OutputFile;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupFile;
+import io.omnirelay.cli.snapshot.BackupFolder;
+import io.omnirelay.cli.snapshot.PointChoice;
+import io.omnirelay.cli.snapshot.SavedHistory;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+
+/**
+ * Saves a backup to a file, a pipe or a directory. A file gets its name only after its records have been rebuilt and
+ * compared with the registry's content hash. Thread: one.
+ */
+public final class SnapshotSaving {
+    private static final int ATTEMPTS_MAX = 5;
+
+    private final Session session;
+    private final Streams streams;
+    private final GetQuorumStatusResponse status;
+    private final RegistryBackup registry;
+
+    /** @param bytesPerSecond before compression; 0: no limit */
+    public SnapshotSaving(Session session, Streams streams, long bytesPerSecond) {
+        this.session = session;
+        this.streams = streams;
+        this.status =
+                session.call(QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
+        this.registry = new RegistryBackup(session, streams, status.getClusterId(), bytesPerSecond);
+    }
+
+    /** Writes a full backup to a stream. What has been sent cannot be taken back, so there is only one attempt. */
+    public void toStream(PrintStream out) {
+        try {
+            registry.writeFull(out, Start.ofNewHistory(0));
+        } catch (RecordScan.Interrupted e) {
+            throw e.reason();
+        }
+    }
+
+    /** Writes a full backup with the whole history. */
+    public BackupFile toFile(Path file) {
+        Path target = OutputFile.resolved(file);
+        Path fresh = target.resolveSibling("." + target.getFileName() + "." + UUID.randomUUID());
+        try {
+            full(fresh, file.toString(), Start.ofNewHistory(0));
+            OutputFile.move(fresh, target);
+            return BackupFile.open(file);
+        } finally {
+            var unused = fresh.toFile().delete();
+        }
+    }
+
+    /** Adds the next backup to a directory. It is a full one unless it provably continues a restorable chain. */
+    public BackupFile toDirectory(Path directory, Duration fullEvery) {
+        BackupFolder folder = BackupFolder.in(directory);
+        folder.unreadable().forEach(problem -> warn(problem.detail().getMessage()));
+        Path fresh = directory.resolve(".saving-" + UUID.randomUUID());
+        try {
+            Path target = BackupFolder.place(directory, next(folder, fresh, fullEvery));
+            OutputFile.move(fresh, target);
+            return BackupFile.open(target);
+        } finally {
+            var unused = fresh.toFile().delete();
+        }
+    }
+
+    private BackupFile next(BackupFolder folder, Path fresh, Duration fullEvery) {
+        List<SavedHistory> own = folder.histories().stream()
+                .filter(history -> history.clusterId().equals(status.getClusterId()))
+                .toList();
+        for (SavedHistory history : own) {
+            Optional<BackupFile> last = lastIntact(history).filter(this::isInRegistry);
+            if (last.isPresent()) {
+                return continuing(
+                        history, last.get(), Start.after(last.get(), folder.lastSequence()), fresh, fullEvery);
+            }
+        }
+        if (!own.isEmpty() && registry.hasCompacted(own.getFirst().newest().revision())) {
+            // Otherwise each backup of a registry with a short journal would be a history that is never pruned.
+            streams.err()
+                    .println("note: the audit history since the last backup is no longer kept; saving a full backup");
+            return full(
+                    fresh, nameOf(fresh), new Start(own.getFirst().id(), -1, ByteString.EMPTY, folder.lastSequence()));
+        }
+        if (!folder.histories().isEmpty()) {
+            streams.err()
+                    .println("note: the registry's audit history does not continue any backup in the directory, so this"
+                            + " full backup starts a new history");
+        }
+        return full(fresh, nameOf(fresh), Start.ofNewHistory(folder.lastSequence()));
+    }
+
+    private Optional<BackupFile> lastIntact(SavedHistory history) {
+        for (BackupFile file : history.files().reversed()) {
+            if (file.isIntact()) {
+                return Optional.of(file);
+            }
+            warn(PointChoice.problem(file));
+        }
+        return Optional.empty();
+    }
+
+    /** Whether the registry's history leads through the end of the file. */
+    private boolean isInRegistry(BackupFile file) {
+        return registry.hashAt(file.revision()).filter(file.endHash()::equals).isPresent();
+    }
+
+    private BackupFile continuing(SavedHistory history, BackupFile last, Start start, Path fresh, Duration fullEvery) {
+        List<BackupFile> chain = history.fromFull(last);
+        if (chain.isEmpty()) {
+            warn(PointChoice.problem(last) + "; saving a full backup");
+            // The whole audit history may cover the missing revisions.
+            return full(fresh, nameOf(fresh), start.from(-1));
+        }
+        long ageMs = session.clock().nowMs() - chain.getFirst().time().toEpochMilli();
+        boolean isDue = ageMs < 0 || ageMs >= fullEvery.toMillis() || !last.hasCurrentFormat();
+        if (!isDue) {
+            try {
+                OutputFile.write(fresh, nameOf(fresh), out -> registry.writeIncrement(out, start));
+                BackupFile increment = BackupFile.open(fresh, nameOf(fresh));
+                SavedHistory extended = history.with(increment);
+                if (extended.isRestorable(increment)) {
+                    extended.verify(increment);
+                    return increment;
+                }
+                streams.err().println("note: the registry was restored since the last backup; saving a full backup");
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.CORRUPTION) {
+                    throw e;
+                }
+                warn(e.detail().getMessage() + "; saving a full backup");
+            }
+        }
+        return full(fresh, nameOf(fresh), start);
+    }
+
+    private BackupFile full(Path fresh, String name, Start first) {
+        Start start = first;
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Start from = start;
+                OutputFile.write(fresh, name, out -> registry.writeFull(out, from));
+                BackupFile file = BackupFile.open(fresh, name);
+                if (!file.isIntact()) {
+                    throw file.damage().orElseThrow();
+                }
+                BackupFolder.alone(file).verify(file);
+                return file;
+            } catch (RecordScan.Interrupted e) {
+                if (attempt == ATTEMPTS_MAX) {
+                    throw e.reason();
+                }
+            } catch (RegistryException e) {
+                if (e.code() != ErrorCode.COMPACTED || attempt == ATTEMPTS_MAX) {
+                    throw e;
+                }
+                // A busy registry removes its oldest entries all the time, so start further ahead of it.
+                CountAuditResponse count = new AuditWalk(session).count();
+                start = start.from(count.getOldestRevision() + count.getEntries() * attempt / (2 * ATTEMPTS_MAX));
+            }
+        }
+    }
+
+    private static String nameOf(Path fresh) {
+        return "the new backup in " + fresh.toAbsolutePath().getParent();
+    }
+
+    private void warn(String text) {
+        streams.err().println("warning: " + Visible.line(text));
+    }
+}

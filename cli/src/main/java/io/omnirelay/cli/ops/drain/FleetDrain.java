@@ -1,0 +1,272 @@
+package io.omnirelay.cli.ops.drain;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuditOutcome;
+import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.ListAuditHeadsRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.ResumePeerRequest;
+import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.Poller;
+import io.omnirelay.cli.common.Poller.Missing;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.OperatorScript;
+import io.omnirelay.cli.output.Streams;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drains several peers: all at once, or batch by batch, each of which goes back into service before the next.
+ *
+ * <p>What it has done is in the audit history, so a run that was interrupted can go on from anywhere.
+ */
+public final class FleetDrain {
+    /** The exit code after Ctrl-C. */
+    public static final int INTERRUPTED = 130;
+
+    /**
+     * How to drain.
+     *
+     * @param returns whether drained peers go back into service
+     * @param batch   how many peers may then be out of service at once
+     * @param exec    the command to run for each drained peer; null to ask the operator instead
+     * @param run     the first revision of an interrupted run to resume, or 0
+     */
+    public record Plan(boolean returns, int batch, @Nullable String exec, long run) {}
+
+    private final Plan plan;
+    private final MutationOptions options;
+    private final Session session;
+    private final Streams streams;
+    private final Poller poller;
+    private final PeerDrain drain;
+    private final @Nullable OperatorScript script;
+
+    /** The revision of the run's first drain; 0 before it. */
+    private volatile long run;
+
+    /** @param timeout for each wait; null to wait as long as there is progress */
+    public FleetDrain(
+            Session session, Plan plan, MutationOptions options, Streams streams, @Nullable Duration timeout) {
+        this.plan = plan;
+        this.options = options;
+        this.session = session;
+        this.streams = streams;
+        this.poller = new Poller(streams, timeout);
+        this.drain = new PeerDrain(session, poller);
+        this.script = plan.exec() == null ? null : new OperatorScript(plan.exec(), streams);
+        this.run = plan.run();
+    }
+
+    /** The ids of the peers to drain. */
+    public List<String> select(String selector) {
+        List<Peer> selected = FleetSelector.parse(selector).peers(session);
+        if (selected.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND, "no peer fits " + selector, "See them: omnirelay mesh peers list -o wide");
+        }
+        return plan.returns() ? serving(selected) : present(selected);
+    }
+
+    /** Sends each peer's drain request as a dry run, and prints what would happen. */
+    public void dryRun(List<String> peers) {
+        peers.forEach(peer -> drain.begin(peer, options));
+        rehearsed(peers);
+    }
+
+    /** @return the peers as they are afterwards, or empty if the run was interrupted */
+    public Optional<List<Peer>> run(List<String> peers, boolean wait) {
+        try (Interrupt interrupt = new Interrupt(this::stop, streams, INTERRUPTED)) {
+            if (plan.returns()) {
+                roll(peers);
+            } else {
+                peers.forEach(this::begin);
+                if (wait) {
+                    drain.await(peers);
+                }
+            }
+        } catch (RegistryException e) {
+            howToGoOn();
+            throw e;
+        }
+        return poller.isStopped()
+                ? Optional.empty()
+                : Optional.of(peers.stream().map(drain::get).toList());
+    }
+
+    /** Those that are there; the others have no process to hand anything over. */
+    private static List<String> present(List<Peer> selected) {
+        return selected.stream()
+                .filter(peer -> peer.getStatus() != PeerStatus.PEER_STATUS_LEFT)
+                .map(Peer::getId)
+                .toList();
+    }
+
+    /** Those that serve and that this run has not dealt with yet. Somebody has the others out of service on purpose. */
+    private List<String> serving(List<Peer> selected) {
+        Set<String> drained = run == 0 ? Set.of() : changed("DrainPeer");
+        Set<String> resumed = run == 0 ? Set.of() : changed("ResumePeer");
+        List<String> serving = new ArrayList<>();
+        List<String> others = new ArrayList<>();
+        for (Peer peer : selected) {
+            boolean serves = peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE
+                    && peer.getStatus() != PeerStatus.PEER_STATUS_LEFT;
+            if (!resumed.contains(peer.getId())) {
+                (serves || drained.contains(peer.getId()) ? serving : others).add(peer.getId());
+            }
+        }
+        if (!others.isEmpty()) {
+            note("out of service before, and left alone: " + String.join(", ", others));
+        }
+        return serving;
+    }
+
+    /** The peers that such a change was made to since the run began. */
+    private Set<String> changed(String verb) {
+        return session.client()
+                .pages(
+                        AuditServiceGrpc.getListAuditHeadsMethod(),
+                        ListAuditHeadsRequest.newBuilder()
+                                .setPage(PageRequest.newBuilder().setSize(500))
+                                .setKind("peer")
+                                .setVerb(verb)
+                                .setFromRevision(run)
+                                .setOutcome(AuditOutcome.AUDIT_OUTCOME_APPLIED)
+                                .build(),
+                        session.settings())
+                .records(AuditEntry.class)
+                .flatMap(entry -> entry.getChangesList().stream())
+                .map(RecordChange::getName)
+                .collect(Collectors.toCollection(HashSet::new));
+    }
+
+    private void begin(String peer) {
+        PeerMutationResponse begun = drain.begin(peer, options);
+        if (run == 0 && begun.getResult().getChanged()) {
+            run = begun.getResult().getRevision();
+        }
+        if (PeerDrain.isLeftToOthers(begun.getPeer())) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "before its upgrade is finalized, this quorum does not move the shards of " + peer,
+                    "Finalize it first: omnirelay quorum upgrade finalize");
+        }
+    }
+
+    private void roll(List<String> peers) {
+        for (int from = 0; from < peers.size() && !poller.isStopped(); from += plan.batch()) {
+            List<String> batch = peers.subList(from, Math.min(peers.size(), from + plan.batch()));
+            batch.forEach(this::begin);
+            if (drain.await(batch)) {
+                note("drained: " + String.join(", ", batch));
+                takeBack(batch, work(batch));
+            }
+        }
+    }
+
+    /** @return by peer, why it must stay out of service */
+    private Map<String, String> work(List<String> batch) {
+        try {
+            if (script != null) {
+                return script.run(
+                        batch.stream().collect(Collectors.toMap(peer -> peer, peer -> Map.of("OMNIRELAY_PEER", peer))));
+            }
+            streams.err().print("Press Enter when " + String.join(", ", batch) + " may serve again: ");
+            streams.err().flush();
+            if (new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine() == null) {
+                throw RegistryException.of(ErrorCode.INVALID_REQUEST, "nobody has answered", "The peers stay drained.");
+            }
+            return Map.of();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            poller.stop();
+            return Map.of();
+        }
+    }
+
+    private void takeBack(List<String> batch, Map<String, String> failed) {
+        for (String peer : batch) {
+            if (!failed.containsKey(peer) && poller.await(() -> absence(peer))) {
+                session.call(
+                        PeerServiceGrpc.getResumePeerMethod(),
+                        ResumePeerRequest.newBuilder().setId(peer).build(),
+                        options);
+                note("back in service: " + peer);
+            }
+        }
+        if (!failed.isEmpty() && !poller.isStopped()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the command has failed for "
+                            + failed.entrySet().stream()
+                                    .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                                    .collect(Collectors.joining(", ")),
+                    "They stay drained, and no further peer was touched.");
+        }
+    }
+
+    /** A peer that gets shards before its process is back would leave them without an owner that works. */
+    private Optional<Missing> absence(String peer) {
+        String waits = peer + " is not back yet: it does not keep its lease alive";
+        return drain.get(peer).getStatus() == PeerStatus.PEER_STATUS_ALIVE
+                ? Optional.empty()
+                : Optional.of(new Missing(waits, waits));
+    }
+
+    private void stop() {
+        poller.stop();
+        if (script != null) {
+            script.stop();
+        }
+        howToGoOn();
+    }
+
+    private void howToGoOn() {
+        if (run > 0) {
+            note(
+                    plan.returns()
+                            ? "The run has ended before its time. To go on, repeat the command with --run " + run
+                            : "The drain goes on. To wait for it again, repeat the command.");
+        }
+    }
+
+    private void note(String text) {
+        streams.err().println(text);
+        streams.err().flush();
+    }
+
+    private void rehearsed(List<String> peers) {
+        if (!plan.returns()) {
+            streams.out().println("dry run, would drain " + String.join(", ", peers));
+            return;
+        }
+        for (int from = 0; from < peers.size(); from += plan.batch()) {
+            streams.out()
+                    .println("dry run, would drain and take back "
+                            + String.join(", ", peers.subList(from, Math.min(peers.size(), from + plan.batch()))));
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package io.omnirelay.cli.ops.drain;
+
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.omnirelay.cli.common.Session;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Peers by their labels and by where they are: {@code zone=a,tier in (gold,silver)}. */
+final class FleetSelector {
+    /** A comma outside of parentheses. */
+    private static final Pattern COMMA = Pattern.compile(",(?![^(]*\\))");
+
+    private static final Pattern FIELD = Pattern.compile("\\s*(zone|region|role|cluster)\\s*==?\\s*(\\S+)\\s*");
+    private static final Map<String, Function<Peer, String>> FIELDS = Map.of(
+            "zone", Peer::getZone, "region", Peer::getRegion, "role", Peer::getRole, "cluster", Peer::getClusterId);
+
+    private final String labels;
+    private final Predicate<Peer> fields;
+
+    private FleetSelector(String labels, Predicate<Peer> fields) {
+        this.labels = labels;
+        this.fields = fields;
+    }
+
+    static FleetSelector parse(String text) {
+        StringJoiner labels = new StringJoiner(",");
+        List<Predicate<Peer>> fields = new ArrayList<>();
+        for (String term : COMMA.split(text, -1)) {
+            Matcher field = FIELD.matcher(term);
+            Function<Peer, String> value = field.matches() ? FIELDS.get(field.group(1)) : null;
+            if (value == null) {
+                labels.add(term);
+            } else {
+                String key = field.group(1);
+                String wanted = field.group(2);
+                // Who has labelled zones before means the same by it.
+                fields.add(peer -> wanted.equals(value.apply(peer))
+                        || wanted.equals(peer.getMeta().getLabelsMap().get(key)));
+            }
+        }
+        return new FleetSelector(labels.toString(), fields.stream().reduce(peer -> true, Predicate::and));
+    }
+
+    /** The peers, in order of id. */
+    List<Peer> peers(Session session) {
+        return session.client()
+                .pages(
+                        PeerServiceGrpc.getListPeersMethod(),
+                        session.reading(ListPeersRequest.newBuilder()
+                                .setPage(PageRequest.newBuilder().setSize(500))
+                                .setLabelSelector(labels)
+                                .build()),
+                        session.settings())
+                .records(Peer.class)
+                .filter(fields)
+                .toList();
+    }
+}

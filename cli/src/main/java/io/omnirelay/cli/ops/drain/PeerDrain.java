@@ -1,0 +1,229 @@
+package io.omnirelay.cli.ops.drain;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.DrainPeerRequest;
+import io.meshkit.v1.GetPeerRequest;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListRebalanceStatusRequest;
+import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.RebalanceServiceGrpc;
+import io.meshkit.v1.RebalanceStatus;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardServiceGrpc;
+import io.omnirelay.cli.common.Poller;
+import io.omnirelay.cli.common.Poller.Missing;
+import io.omnirelay.cli.common.QuorumLevel;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Progress;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Has peers hand over their shards, and waits until they have none. */
+public final class PeerDrain {
+    /** With more peers than these, their number is shown instead of their names. */
+    private static final int NAMED_MAX = 3;
+
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** More shards are not counted. */
+    private static final int COUNTED_MAX = 5_000;
+
+    private static final PageRequest PAGE =
+            PageRequest.newBuilder().setSize(500).build();
+
+    private final Session session;
+    private final Poller poller;
+
+    public PeerDrain(Session session, Poller poller) {
+        this.session = session;
+        this.poller = poller;
+    }
+
+    /**
+     * Begins to drain a peer. One that is drained already stays as it is.
+     *
+     * @return its peer does not {@code hands_over} if there is nothing to wait for
+     */
+    public PeerMutationResponse begin(String id, MutationOptions options) {
+        DrainPeerRequest request =
+                DrainPeerRequest.newBuilder().setId(id).setHandOver(true).build();
+        try {
+            return session.call(PeerServiceGrpc.getDrainPeerMethod(), request, options);
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.PRECONDITION_FAILED) {
+                throw e;
+            }
+            Peer peer = get(id);
+            if (peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
+                return PeerMutationResponse.newBuilder()
+                        .setPeer(peer)
+                        .setResult(MutationResult.newBuilder()
+                                .setRevision(peer.getMeta().getModRevision())
+                                .setDryRun(options.getDryRun()))
+                        .build();
+            }
+            if (QuorumLevel.isFirst(session, false)) {
+                // Until its upgrade is finalized, such a quorum drains as before: by whoever moves the shards.
+                return session.call(
+                        PeerServiceGrpc.getDrainPeerMethod(),
+                        request.toBuilder().clearHandOver().build(),
+                        options);
+            }
+            throw e;
+        }
+    }
+
+    /** Whether the peer drains, and somebody other than the registry has to move its shards. */
+    public static boolean isLeftToOthers(Peer peer) {
+        return peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING && !peer.getHandsOver();
+    }
+
+    public Peer get(String id) {
+        return session.call(
+                        PeerServiceGrpc.getGetPeerMethod(),
+                        GetPeerRequest.newBuilder().setId(id).build())
+                .getPeer();
+    }
+
+    /**
+     * Waits until none of them is draining any more.
+     *
+     * @return false if the waiting was stopped
+     * @throws RegistryException PRECONDITION_FAILED if it takes too long, or one was taken back into service
+     */
+    public boolean await(Collection<String> ids) {
+        String label = "draining " + (ids.size() > NAMED_MAX ? ids.size() + " peers" : String.join(", ", ids));
+        Remains remains = new Remains(label, ids.size());
+        boolean ended = poller.await(() -> {
+            List<String> draining = draining(ids);
+            return draining.isEmpty() ? Optional.empty() : Optional.of(remains.of(draining));
+        });
+        if (ended) {
+            ids.forEach(this::requireDrained);
+        }
+        return ended;
+    }
+
+    private List<String> draining(Collection<String> ids) {
+        if (ids.size() == 1) {
+            return ids.stream()
+                    .filter(id -> get(id).getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINING)
+                    .toList();
+        }
+        return session.client()
+                .pages(
+                        PeerServiceGrpc.getListPeersMethod(),
+                        session.reading(ListPeersRequest.newBuilder()
+                                .setPage(PAGE)
+                                .addAdminStates(PeerAdminState.PEER_ADMIN_STATE_DRAINING)
+                                .build()),
+                        session.settings())
+                .records(Peer.class)
+                .map(Peer::getId)
+                .filter(ids::contains)
+                .toList();
+    }
+
+    /** What they still have to hand over. It takes several calls, so it is not asked in every round. */
+    private final class Remains {
+        private final String label;
+        private final int peers;
+        private long most;
+        private long lookedNanos;
+        private Missing last = new Missing("", "");
+
+        Remains(String label, int peers) {
+            this.label = label;
+            this.peers = peers;
+        }
+
+        Missing of(List<String> draining) {
+            long now = System.nanoTime();
+            if (last.shown().isEmpty() || now - lookedNanos >= LOOK_NANOS) {
+                lookedNanos = now;
+                last = look(draining);
+            }
+            return last;
+        }
+
+        /** Of several peers it tells how many are left, and what the first of them has. */
+        private Missing look(List<String> draining) {
+            String first = draining.getFirst();
+            Map<String, Long> owned = shards(ListShardsRequest.newBuilder().setOwnerNodeId(first), shard -> true);
+            Map<String, Long> held = shards(
+                    ListShardsRequest.newBuilder().setHolderNodeId(first),
+                    shard -> !shard.getOwnerNodeId().equals(first));
+            long left = peers > 1 ? draining.size() : sum(owned) + sum(held);
+            most = peers > 1 ? peers : Math.max(most, left);
+            StringJoiner text = new StringJoiner("; ");
+            held.forEach((namespace, count) ->
+                    text.add(first + " has not let go of " + counted(count) + " of " + namespace + " yet"));
+            owned.forEach((namespace, count) ->
+                    text.add("no other owner yet for " + counted(count) + " of " + namespace + waitsFor(namespace)));
+            return new Missing(
+                    Progress.bar(label, most - left, most) + "  " + text,
+                    text.length() == 0 ? first + " has no shards, and is not drained yet" : text.toString());
+        }
+    }
+
+    private static String counted(long shards) {
+        return shards + (shards == 1 ? " shard" : " shards");
+    }
+
+    private static long sum(Map<String, Long> counts) {
+        return counts.values().stream().mapToLong(Long::longValue).sum();
+    }
+
+    /** By namespace, how many there are. */
+    private Map<String, Long> shards(ListShardsRequest.Builder request, Predicate<Shard> wanted) {
+        return session.client()
+                .pages(
+                        ShardServiceGrpc.getListShardsMethod(),
+                        session.reading(request.setPage(PAGE).build()),
+                        session.settings())
+                .records(Shard.class)
+                .limit(COUNTED_MAX)
+                .filter(wanted)
+                .collect(Collectors.groupingBy(Shard::getNamespace, TreeMap::new, Collectors.counting()));
+    }
+
+    private String waitsFor(String namespace) {
+        String detail = session
+                .call(
+                        RebalanceServiceGrpc.getListRebalanceStatusMethod(),
+                        ListRebalanceStatusRequest.newBuilder()
+                                .setNamespace(namespace)
+                                .build())
+                .getStatusesList()
+                .stream()
+                .map(RebalanceStatus::getDetail)
+                .collect(Collectors.joining());
+        return detail.isEmpty() ? "" : " (" + detail + ")";
+    }
+
+    private void requireDrained(String id) {
+        Peer peer = get(id);
+        if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "peer " + id + " was taken back into service by "
+                            + peer.getMeta().getUpdatedBy() + " before it was drained",
+                    "Ask them, then drain it again.");
+        }
+    }
+}

@@ -1,0 +1,75 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Message;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.JsonTree;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+import org.yaml.snakeyaml.nodes.Tag;
+
+/**
+ * A field that differs between two versions of a record.
+ *
+ * @param field  its full path, as in {@code meta.labels.team}
+ * @param before its value in JSON; null: it was not set
+ * @param after  its new value, likewise
+ */
+public record Difference(
+        String field, @Nullable String before, @Nullable String after) {
+
+    static List<Difference> between(Message before, Message after) {
+        Map<String, String> old = values(before);
+        Map<String, String> next = values(after);
+        TreeSet<String> fields = new TreeSet<>(old.keySet());
+        fields.addAll(next.keySet());
+        return fields.stream()
+                .filter(field -> !Objects.equals(old.get(field), next.get(field)))
+                .map(field -> new Difference(field, old.get(field), next.get(field)))
+                .toList();
+    }
+
+    private static Map<String, String> values(Message record) {
+        Map<String, String> values = new TreeMap<>();
+        JsonTree.parse(Json.compact(record), Integer.MAX_VALUE).ifPresent(tree -> collect(tree, "", values));
+        return values;
+    }
+
+    private static void collect(Node node, String path, Map<String, String> into) {
+        if (!(node instanceof MappingNode mapping) || mapping.getValue().isEmpty()) {
+            into.put(path, text(node));
+            return;
+        }
+        for (NodeTuple entry : mapping.getValue()) {
+            String name = ((ScalarNode) entry.getKeyNode()).getValue();
+            collect(entry.getValueNode(), path.isEmpty() ? name : path + "." + name, into);
+        }
+    }
+
+    private static String text(Node node) {
+        return switch (node) {
+            case SequenceNode list ->
+                list.getValue().stream().map(Difference::text).collect(Collectors.joining(", ", "[", "]"));
+            case MappingNode mapping -> {
+                List<String> members = new ArrayList<>();
+                for (NodeTuple entry : mapping.getValue()) {
+                    members.add(text(entry.getKeyNode()) + ": " + text(entry.getValueNode()));
+                }
+                yield "{" + String.join(", ", members) + "}";
+            }
+            case ScalarNode scalar ->
+                scalar.getTag().equals(Tag.STR) ? Json.quote(scalar.getValue()) : scalar.getValue();
+            default -> throw new IllegalArgumentException(String.valueOf(node));
+        };
+    }
+}

@@ -1,0 +1,69 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.GrantAccessRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.v1.TransactionOperation;
+import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.file.Reference;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Makes a dry run possible for changes that depend on others of the same dry run: for a peer whose cluster the same
+ * file would create, the registry is asked about one transaction that creates both. Not thread-safe.
+ */
+final class ImportRehearsal {
+    /** A role that can be bound without creating it. */
+    private static final String ROLE_BUILT_IN = "mesh.observe";
+
+    private final Set<Reference> planned = new HashSet<>();
+
+    /** Notes that the record would be created. */
+    void plan(RecordKind kind, String name) {
+        planned.add(new Reference(kind, name));
+    }
+
+    /** The request, or one that the registry answers as if all planned records existed. */
+    Message of(Message record, Message request) {
+        List<Reference> missing =
+                Reference.of(record).stream().filter(planned::contains).toList();
+        if (missing.isEmpty()) {
+            return request;
+        }
+        if (request instanceof GrantAccessRequest grant) {
+            return grant.toBuilder()
+                    .setBinding(grant.getBinding().toBuilder().setRole(ROLE_BUILT_IN))
+                    .build();
+        }
+        TransactRequest.Builder together = TransactRequest.newBuilder();
+        missing.forEach(reference -> together.addOperations(operation(RecordVerbs.creation(standIn(reference)))));
+        return together.addOperations(operation(request)).build();
+    }
+
+    /** A minimal record: the planned one was checked before, and only its name matters here. */
+    private static Message standIn(Reference reference) {
+        return reference.kind() == RecordKind.CLUSTER
+                ? Cluster.newBuilder()
+                        .setId(reference.name())
+                        .setRegion("planned")
+                        .addOwners("planned")
+                        .build()
+                : Peer.newBuilder().setId(reference.name()).build();
+    }
+
+    private static TransactionOperation operation(Message request) {
+        for (FieldDescriptor field : TransactionOperation.getDescriptor().getFields()) {
+            if (field.getMessageType().equals(request.getDescriptorForType())) {
+                return TransactionOperation.newBuilder()
+                        .setField(field, request)
+                        .build();
+            }
+        }
+        throw new IllegalArgumentException(request.getDescriptorForType().getFullName());
+    }
+}

@@ -1,0 +1,54 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Message;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.file.RecordKind;
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of importing one record of a file.
+ *
+ * @param failure     the reason, if FAILED
+ * @param differences between the registry's record and the file's; empty for a new record
+ */
+public record ImportResult(
+        RecordKind kind, String name, Fate fate, @Nullable ErrorDetail failure, List<Difference> differences) {
+
+    /** What can happen to a record. */
+    public enum Fate {
+        CREATED,
+        CHANGED,
+        UNCHANGED,
+        SKIPPED,
+        FAILED,
+        /** A record that it needs was refused, or the registry stopped answering. */
+        NOT_TRIED,
+        /** It was sent, but the import ended before the response came. */
+        UNANSWERED;
+
+        /** The fate as people read it. */
+        String words() {
+            return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+        }
+
+        /** The fate as programs read it. */
+        public String key() {
+            return this == NOT_TRIED ? "notTried" : words();
+        }
+    }
+
+    static ImportResult of(RecordKind kind, Message record, Fate fate) {
+        return new ImportResult(kind, RecordKind.nameOf(record), fate, null, List.of());
+    }
+
+    static ImportResult failed(RecordKind kind, Message record, ErrorDetail why) {
+        return new ImportResult(kind, RecordKind.nameOf(record), Fate.FAILED, why, List.of());
+    }
+
+    /** The kind in the singular, for people. */
+    public String noun() {
+        return kind.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
+}

@@ -1,0 +1,150 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.omnirelay.cli.file.MeshFile;
+import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.file.Reference;
+import io.omnirelay.cli.ops.imports.ImportResult.Fate;
+import io.omnirelay.cli.ops.imports.Importer.Placed;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends the records of a file, kind by kind, several at once within a kind, and reports the results in the file's
+ * order.
+ *
+ * <p>It skips records that cannot succeed, and ends when the registry stops answering. Thread: one, except for
+ * {@link #stop}.
+ */
+public final class ImportRun {
+    /** Errors after which no other record would fare better: each call was retried for the whole time limit already. */
+    private static final Set<ErrorCode> SILENCE = EnumSet.of(
+            ErrorCode.NO_LEADER, ErrorCode.NO_QUORUM, ErrorCode.LEADERSHIP_LOST, ErrorCode.DEADLINE_EXCEEDED);
+
+    private final Importer importer;
+    private final int concurrency;
+    private final Consumer<ImportResult> told;
+    private final Deque<Sent> underWay = new ArrayDeque<>();
+
+    /** Records that exist, but are not in their final state yet. */
+    private final Deque<Resting> resting = new ArrayDeque<>();
+
+    private final Set<Reference> refused = new HashSet<>();
+    private final CompletableFuture<Placed> stopped = new CompletableFuture<>();
+    private @Nullable RecordKind current;
+    private boolean silent;
+
+    /** @param again whether the record's result was reported before: then only a failure is reported */
+    private record Sent(RecordKind kind, Message record, CompletableFuture<Placed> answer, boolean again) {}
+
+    private record Resting(RecordKind kind, Message record, List<Message> steps) {}
+
+    /**
+     * @param concurrency records in flight at once, ≥ 1
+     * @param told        receives each record's result, in the file's order, on the thread that runs the import
+     */
+    public ImportRun(Importer importer, int concurrency, Consumer<ImportResult> told) {
+        this.importer = importer;
+        this.concurrency = concurrency;
+        this.told = told;
+    }
+
+    public void run(MeshFile file) {
+        file.forEach(this::take);
+        awaitBelow(1);
+        rest();
+    }
+
+    /** Ends the run soon; all known results are still reported. Thread: any. */
+    public void stop() {
+        stopped.completeExceptionally(new InterruptedException("stopped"));
+    }
+
+    /** Whether the run ended early, and can be continued with the same import id. */
+    public boolean isBroken() {
+        return silent || stopped.isDone();
+    }
+
+    /** @return whether to go on with the next record */
+    private boolean take(RecordKind kind, Message record) {
+        if (kind != current) {
+            awaitBelow(1);
+            if (kind == RecordKind.POLICY) {
+                // First, as the new policies may require more of these changes than an import can provide.
+                rest();
+            }
+            current = kind;
+        }
+        // Clusters may depend on one another; the file has them in the right order.
+        awaitBelow(kind == RecordKind.CLUSTER ? 1 : concurrency);
+        if (isBroken()) {
+            return false;
+        }
+        underWay.add(new Sent(kind, record, answer(kind, record), false));
+        return true;
+    }
+
+    private CompletableFuture<Placed> answer(RecordKind kind, Message record) {
+        if (Reference.of(record).stream().anyMatch(refused::contains)) {
+            refused.add(new Reference(kind, RecordKind.nameOf(record)));
+            return CompletableFuture.completedFuture(placed(kind, record, Fate.NOT_TRIED));
+        }
+        return importer.send(kind, record);
+    }
+
+    private static Placed placed(RecordKind kind, Message record, Fate fate) {
+        return new Placed(ImportResult.of(kind, record, fate), List.of());
+    }
+
+    private void awaitBelow(int allowed) {
+        while (underWay.size() >= allowed) {
+            Sent first = underWay.removeFirst();
+            Placed placed = await(first);
+            ImportResult result = placed.result();
+            if (!placed.rest().isEmpty()) {
+                resting.add(new Resting(first.kind(), first.record(), placed.rest()));
+            }
+            if (result.failure() != null) {
+                ErrorCode code = ErrorCode.ofName(result.failure().getCode());
+                silent |= SILENCE.contains(code);
+                if (code != ErrorCode.ALREADY_EXISTS) {
+                    refused.add(new Reference(result.kind(), result.name()));
+                }
+            }
+            if (!first.again() || result.fate() == Fate.FAILED) {
+                importer.planned(result);
+                told.accept(result);
+            }
+        }
+    }
+
+    private Placed await(Sent sent) {
+        try {
+            return CompletableFuture.anyOf(sent.answer(), stopped)
+                    .thenApply(Placed.class::cast)
+                    .join();
+        } catch (CompletionException e) {
+            return sent.answer().isDone() ? sent.answer().join() : placed(sent.kind(), sent.record(), Fate.UNANSWERED);
+        }
+    }
+
+    /** Brings records into their final state, for example drained, now that everything that belongs to them exists. */
+    private void rest() {
+        while (!resting.isEmpty() && !isBroken()) {
+            Resting next = resting.removeFirst();
+            awaitBelow(concurrency);
+            underWay.add(new Sent(
+                    next.kind(), next.record(), importer.settle(next.kind(), next.record(), next.steps()), true));
+        }
+        awaitBelow(1);
+    }
+}

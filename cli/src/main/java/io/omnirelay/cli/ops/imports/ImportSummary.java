@@ -1,0 +1,99 @@
+package io.omnirelay.cli.ops.imports;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.ops.imports.ImportResult.Fate;
+import io.omnirelay.cli.output.Json;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** The results of all records of an import. Thread-safe. */
+public final class ImportSummary {
+    private static final int FAILURES_SHOWN_MAX = 20;
+
+    /** Left out of the text if there are none. */
+    private static final Set<Fate> RARE = EnumSet.of(Fate.SKIPPED, Fate.NOT_TRIED, Fate.UNANSWERED);
+
+    private final Map<Fate, Integer> counts = new EnumMap<>(Fate.class);
+    private final List<ImportResult> failures = new ArrayList<>();
+
+    public synchronized void add(ImportResult result) {
+        counts.merge(result.fate(), 1, Integer::sum);
+        if (result.failure() != null) {
+            failures.add(result);
+        }
+    }
+
+    /** Counts records that the import did not get to. */
+    public synchronized void left(int records) {
+        counts.merge(Fate.NOT_TRIED, records, Integer::sum);
+    }
+
+    public synchronized int done() {
+        return counts.values().stream().mapToInt(Integer::intValue).sum();
+    }
+
+    public synchronized int of(Fate fate) {
+        return counts.getOrDefault(fate, 0);
+    }
+
+    /** The first failure's exit code, or 0. */
+    public synchronized int exitCode() {
+        return failures.isEmpty()
+                ? 0
+                : new RegistryException(why(failures.getFirst())).code().exitCode();
+    }
+
+    private static ErrorDetail why(ImportResult failure) {
+        return failure.failure() == null ? ErrorDetail.getDefaultInstance() : failure.failure();
+    }
+
+    public synchronized String text(String importId, boolean dryRun) {
+        StringBuilder text = new StringBuilder(dryRun ? "would be: " : "");
+        for (Fate fate : Fate.values()) {
+            if (of(fate) > 0 || !RARE.contains(fate)) {
+                text.append(of(fate)).append(' ').append(fate.words()).append(", ");
+            }
+        }
+        text.append("import id ").append(importId);
+        for (ImportResult failure : failures.subList(0, Math.min(FAILURES_SHOWN_MAX, failures.size()))) {
+            text.append("\nfailed: ").append(failure.noun()).append(' ').append(failure.name());
+            text.append(": ").append(why(failure).getCode()).append(": ");
+            text.append(why(failure).getMessage());
+        }
+        if (failures.size() > FAILURES_SHOWN_MAX) {
+            text.append("\n… and ").append(failures.size() - FAILURES_SHOWN_MAX).append(" more");
+        }
+        return text.toString();
+    }
+
+    /** @param changes the items of a JSON list; if empty, the list is left out */
+    public synchronized String json(String importId, boolean dryRun, List<String> changes) {
+        StringBuilder json = new StringBuilder("{\n  \"importId\": " + Json.quote(importId));
+        json.append(",\n  \"dryRun\": ").append(dryRun);
+        for (Fate fate : Fate.values()) {
+            json.append(",\n  \"").append(fate.key()).append("\": ").append(of(fate));
+        }
+        if (!changes.isEmpty()) {
+            json.append(",\n  \"changes\": [\n    ")
+                    .append(String.join(",\n    ", changes))
+                    .append("\n  ]");
+        }
+        json.append(",\n  \"failures\": [");
+        String separator = "\n";
+        for (ImportResult failure : failures) {
+            json.append(separator).append("    {\"kind\": ").append(Json.quote(failure.noun()));
+            json.append(", \"name\": ").append(Json.quote(failure.name()));
+            json.append(", \"code\": ").append(Json.quote(why(failure).getCode()));
+            json.append(", \"message\": ")
+                    .append(Json.quote(why(failure).getMessage()))
+                    .append('}');
+            separator = ",\n";
+        }
+        return json.append(failures.isEmpty() ? "]\n}" : "\n  ]\n}").toString();
+    }
+}

@@ -1,0 +1,292 @@
+package io.omnirelay.cli.ops.imports;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.RecordMeta;
+import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.ops.imports.ImportResult.Fate;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Makes a record in the registry match the one in a file.
+ *
+ * <p>The request id of each change is derived from the import's id and the change. So an import that was interrupted
+ * can be repeated with its id, and makes each change at most once. Thread: one at a time; responses come on any.
+ */
+public final class Importer {
+
+    /** What to do with a record that exists and differs. */
+    public enum OnExisting {
+        FAIL,
+        SKIP,
+        UPDATE
+    }
+
+    /**
+     * A record that matches the file, except for its state.
+     *
+     * @param rest requests still to send, in this order, once everything that belongs to the record exists
+     */
+    record Placed(ImportResult result, List<Message> rest) {}
+
+    private final RecordVerbs verbs;
+    private final MutationOptions options;
+    private final String importId;
+    private final OnExisting onExisting;
+    private final boolean createsOnly;
+    private final Set<String> balanced;
+    private final ImportRehearsal rehearsal = new ImportRehearsal();
+
+    /**
+     * @param options     reason and ticket of every change; with dry_run nothing is changed
+     * @param createsOnly create without reading first, and let the registry refuse a record that exists: saves a call
+     *     for each
+     * @param balanced    the namespaces in which the registry chooses the owners: shards that exist keep theirs
+     */
+    public Importer(
+            RecordVerbs verbs,
+            MutationOptions options,
+            String importId,
+            OnExisting onExisting,
+            boolean createsOnly,
+            Set<String> balanced) {
+        this.verbs = verbs;
+        this.options = options;
+        this.importId = importId;
+        this.onExisting = onExisting;
+        this.createsOnly = createsOnly;
+        this.balanced = balanced;
+    }
+
+    /** Never fails: an error becomes the record's result. */
+    CompletableFuture<Placed> send(RecordKind kind, Message record) {
+        return (createsOnly ? create(kind, record) : look(kind, record))
+                .exceptionally(failure -> placed(ImportResult.failed(kind, record, detail(failure))));
+    }
+
+    /** Reads first, as most verbs that create would also replace. */
+    private CompletableFuture<Placed> look(RecordKind kind, Message record) {
+        return verbs.get(record)
+                .handle((found, failure) -> {
+                    if (failure == null) {
+                        return meet(kind, record, found);
+                    }
+                    return is(ErrorCode.NOT_FOUND, failure)
+                            ? create(kind, record)
+                            : CompletableFuture.<Placed>failedFuture(failure);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    private static boolean is(ErrorCode code, Throwable failure) {
+        return ErrorCode.ofName(detail(failure).getCode()) == code;
+    }
+
+    /** Notes the result of a dry run: later records may depend on it. */
+    void planned(ImportResult result) {
+        if (options.getDryRun() && result.fate() == Fate.CREATED) {
+            rehearsal.plan(result.kind(), result.name());
+        }
+    }
+
+    private static Placed placed(ImportResult result) {
+        return new Placed(result, List.of());
+    }
+
+    private CompletableFuture<Placed> create(RecordKind kind, Message record) {
+        Message creation = RecordVerbs.creationAnew(asCreated(record));
+        return (createsOnly
+                        ? verbs.send(
+                                creation,
+                                identified(creation).toBuilder()
+                                        .setIfNoneMatch("*")
+                                        .build())
+                        : ask(record, creation))
+                .handle((response, failure) -> {
+                    if (failure == null) {
+                        return CompletableFuture.completedFuture(
+                                new Placed(ImportResult.of(kind, record, Fate.CREATED), afterCreation(record)));
+                    }
+                    return is(ErrorCode.ALREADY_EXISTS, failure)
+                            ? verbs.get(record).thenCompose(found -> meet(kind, record, found))
+                            : CompletableFuture.<Placed>failedFuture(failure);
+                })
+                .thenCompose(Function.identity());
+    }
+
+    /** The record to create first: a cluster that cannot be created in its state is created passive. */
+    private static Message asCreated(Message record) {
+        return record instanceof Cluster cluster && !afterCreation(record).isEmpty()
+                ? cluster.toBuilder()
+                        .setState(ClusterState.CLUSTER_STATE_PASSIVE)
+                        .build()
+                : record;
+    }
+
+    private static List<Message> afterCreation(Message record) {
+        return switch (record) {
+            case Cluster cluster ->
+                cluster.getState() == ClusterState.CLUSTER_STATE_ACTIVE
+                        ? List.of()
+                        : StateSteps.of(cluster, ClusterState.CLUSTER_STATE_PASSIVE);
+            case Peer peer ->
+                StateSteps.closing(
+                        peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_UNSPECIFIED
+                                ? peer.toBuilder()
+                                        .setAdminState(PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
+                                        .build()
+                                : peer,
+                        PeerAdminState.PEER_ADMIN_STATE_ACTIVE);
+            default -> List.of();
+        };
+    }
+
+    /** Handles a record that the registry has already. */
+    private CompletableFuture<Placed> meet(RecordKind kind, Message record, Message found) {
+        Message held = kind.importable(found);
+        Message wanted = Normal.form(record, held, balanced);
+        if (wanted.equals(held)) {
+            return CompletableFuture.completedFuture(placed(ImportResult.of(kind, record, Fate.UNCHANGED)));
+        }
+        List<Difference> differences = Difference.between(held, wanted);
+        Function<Fate, ImportResult> fated =
+                fate -> new ImportResult(kind, RecordKind.nameOf(record), fate, null, differences);
+        return switch (isUnfinished(found, wanted, held) ? OnExisting.UPDATE : onExisting) {
+            case FAIL ->
+                CompletableFuture.completedFuture(placed(ImportResult.failed(kind, record, exists(differences))));
+            case SKIP -> CompletableFuture.completedFuture(placed(fated.apply(Fate.SKIPPED)));
+            case UPDATE -> {
+                List<Message> now = new ArrayList<>();
+                List<Message> last = new ArrayList<>();
+                changes(wanted, held, now, last);
+                CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+                for (Message change : options.getDryRun() ? first(now, last) : now) {
+                    done = done.thenCompose(before -> ask(wanted, change));
+                }
+                yield done.thenApply(any -> new Placed(fated.apply(Fate.CHANGED), last));
+            }
+        };
+    }
+
+    /** Whether this import itself created the record, and was interrupted before it reached its final state. */
+    private boolean isUnfinished(Message found, Message wanted, Message held) {
+        RecordMeta meta =
+                (RecordMeta) found.getField(found.getDescriptorForType().findFieldByName("meta"));
+        return meta.getVersion() == 1
+                && meta.getChangeTicket().equals(options.getChangeTicket())
+                && Normal.isEmpty(Normal.change(wanted, held));
+    }
+
+    /** In a dry run, only the first change of a record can be tried: the others depend on it. */
+    private static List<Message> first(List<Message> now, List<Message> last) {
+        return now.isEmpty() ? last.subList(0, Math.min(1, last.size())) : now.subList(0, 1);
+    }
+
+    private static void changes(Message wanted, Message held, List<Message> now, List<Message> last) {
+        Message description = Normal.change(wanted, held);
+        if (!Normal.isEmpty(description)) {
+            now.add(description);
+        }
+        if (wanted instanceof Cluster cluster) {
+            boolean opens = cluster.getState() == ClusterState.CLUSTER_STATE_PASSIVE;
+            (opens ? now : last).addAll(StateSteps.of(cluster, ((Cluster) held).getState()));
+        }
+        if (wanted instanceof Peer peer) {
+            PeerAdminState from = ((Peer) held).getAdminState();
+            List<Message> opening = StateSteps.opening(peer, from);
+            now.addAll(opening);
+            last.addAll(StateSteps.closing(
+                    peer.toBuilder().clearStatus().build(),
+                    opening.isEmpty() ? from : PeerAdminState.PEER_ADMIN_STATE_ACTIVE));
+        }
+    }
+
+    private static ErrorDetail exists(List<Difference> differences) {
+        String fields = differences.stream().map(Difference::field).collect(Collectors.joining(", "));
+        return RegistryException.detail(
+                        ErrorCode.ALREADY_EXISTS,
+                        "it exists, and differs in " + fields,
+                        "--upsert makes it what the file says, --skip-existing leaves it.")
+                .build();
+    }
+
+    /** Brings a record into its final state by the requests left in its {@link Placed}. Never fails. */
+    CompletableFuture<Placed> settle(RecordKind kind, Message record, List<Message> steps) {
+        CompletableFuture<?> done = CompletableFuture.completedFuture(null);
+        for (Message step : options.getDryRun() ? List.<Message>of() : steps) {
+            done = done.thenCompose(before -> verbs.send(step, identified(step)));
+        }
+        return done.thenApply(any -> placed(ImportResult.of(kind, record, Fate.CHANGED)))
+                .exceptionally(failure -> placed(ImportResult.failed(kind, record, detail(failure))));
+    }
+
+    private CompletableFuture<Message> ask(Message record, Message request) {
+        Message asked = options.getDryRun() ? rehearsal.of(record, request) : request;
+        return verbs.send(asked, identified(asked));
+    }
+
+    static ErrorDetail detail(Throwable failure) {
+        Throwable cause = failure;
+        while (cause instanceof CompletionException && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        return cause instanceof RegistryException known
+                ? known.detail()
+                : RegistryException.detail(ErrorCode.INTERNAL, String.valueOf(cause), "")
+                        .build();
+    }
+
+    private MutationOptions identified(Message request) {
+        MessageDigest digest = sha256();
+        for (String part : List.of(importId, request.getDescriptorForType().getFullName())) {
+            digest.update(part.getBytes(StandardCharsets.UTF_8));
+            digest.update((byte) 0);
+        }
+        digest.update(deterministic(request));
+        String hash = HexFormat.of().formatHex(digest.digest(), 0, 16);
+        return options.toBuilder().setRequestId("import-" + hash).build();
+    }
+
+    /** Map fields have no fixed order otherwise. */
+    private static byte[] deterministic(Message record) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        CodedOutputStream coded = CodedOutputStream.newInstance(bytes);
+        coded.useDeterministicSerialization();
+        try {
+            record.writeTo(coded);
+            coded.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes.toByteArray();
+    }
+
+    private static MessageDigest sha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+}

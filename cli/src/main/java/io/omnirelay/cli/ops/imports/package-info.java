@@ -1,0 +1,5 @@
+/** Compares the records of a file with the registry, and imports them. */
+@NullMarked
+package io.omnirelay.cli.ops.imports;
+
+import org.jspecify.annotations.NullMarked;

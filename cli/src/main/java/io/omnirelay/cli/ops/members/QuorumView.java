@@ -1,0 +1,174 @@
+package io.omnirelay.cli.ops.members;
+
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.QuorumMember;
+import io.omnirelay.cli.doctor.ClockOffset;
+import io.omnirelay.cli.doctor.Finding;
+import io.omnirelay.cli.doctor.MemberChecks;
+import io.omnirelay.cli.doctor.MemberFacts;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What each node reports about the quorum at one moment.
+ *
+ * @param nodes   first those of client.yaml, in its order, then the other members
+ * @param removed former members among the nodes that were asked about; not shown
+ */
+public record QuorumView(List<Seen> nodes, Set<String> removed) {
+    /** No node was asked. */
+    public static final QuorumView NOTHING = new QuorumView(List.of(), Set.of());
+
+    /**
+     * One node: its response, or why there is none.
+     *
+     * @param named    whether client.yaml names it; else the quorum reported its address
+     * @param running  whether it does not answer, but its process runs on this machine
+     * @param clock    null if it did not tell the time
+     */
+    public record Seen(
+            String node,
+            boolean named,
+            boolean running,
+            @Nullable GetQuorumStatusResponse status,
+            @Nullable ErrorDetail error,
+            @Nullable ClockOffset clock) {
+
+        public Seen(String node, boolean named, @Nullable GetQuorumStatusResponse status, @Nullable ErrorDetail error) {
+            this(node, named, false, status, error, null);
+        }
+
+        /** The same, with more about why it does not answer. */
+        public Seen because(boolean running, ErrorDetail error, String more, String hint) {
+            ErrorDetail known = error.toBuilder()
+                    .setMessage(error.getMessage() + more)
+                    .setHint(hint)
+                    .build();
+            return new Seen(node, named, running, null, known, null);
+        }
+
+        public boolean ready() {
+            return status != null && status.getReady();
+        }
+
+        String leader() {
+            return status == null ? "" : status.getLeader();
+        }
+
+        public String role() {
+            return status == null ? "" : status.getRole();
+        }
+
+        /** What the node itself reports as wrong; empty if it knows of nothing. */
+        public String trouble() {
+            return status == null ? "" : status.getTrouble();
+        }
+    }
+
+    /**
+     * Whether a majority is ready and agrees on the leader. A member that is not in client.yaml and does not answer is
+     * not counted, as it may only be unreachable from here: the nodes that report ready know whether there is a
+     * majority.
+     */
+    public boolean ready() {
+        String leader = leader();
+        List<Seen> judged = nodes.stream()
+                .filter(seen -> votes(seen.node()) && (seen.named() || seen.status() != null))
+                .toList();
+        long agreeing = judged.stream()
+                .filter(seen -> seen.ready() && seen.leader().equals(leader))
+                .count();
+        return !leader.isEmpty() && agreeing > judged.size() / 2;
+    }
+
+    /** Whether a restore keeps the registry closed. The members are ready all the same, so that it can be finished. */
+    public boolean isRestoring() {
+        return nodes.stream()
+                .anyMatch(seen ->
+                        seen.ready() && seen.status() != null && seen.status().getRestoreInProgress());
+    }
+
+    /** Whether clients are answered. */
+    public boolean serves() {
+        return ready() && !isRestoring();
+    }
+
+    /** What can be said about the members that answered. */
+    public List<Finding> findings() {
+        List<MemberFacts> members = new ArrayList<>();
+        for (Seen seen : nodes) {
+            if (seen.status() != null) {
+                members.add(new MemberFacts(seen.node(), seen.status(), seen.clock()));
+            }
+        }
+        return MemberChecks.of(members, Instant.now());
+    }
+
+    /** Whether every node is ready. */
+    public boolean allReady() {
+        return ready() && nodes.stream().allMatch(Seen::ready);
+    }
+
+    /** The number of voters; while no node answers, the number of known nodes. */
+    public int voters() {
+        List<QuorumMember> members = members();
+        return members.isEmpty()
+                ? nodes.size()
+                : (int) members.stream().filter(QuorumView::votes).count();
+    }
+
+    private static boolean votes(QuorumMember member) {
+        return !member.getMembership().equals("listener");
+    }
+
+    private boolean votes(String node) {
+        return member(node).map(QuorumView::votes).orElse(true);
+    }
+
+    /** The leader in the newest term that any node knows; empty if unknown. */
+    public String leader() {
+        return nodes.stream()
+                .filter(seen -> !seen.leader().isEmpty())
+                .max(Comparator.comparingLong(QuorumView::term))
+                .map(Seen::leader)
+                .orElse("");
+    }
+
+    private static long term(Seen seen) {
+        return seen.status() == null ? -1 : seen.status().getTerm();
+    }
+
+    /** The members as the leader reports them, else the node with the highest commit index; empty if no node answers. */
+    public List<QuorumMember> members() {
+        String leader = leader();
+        return nodes.stream()
+                .filter(seen -> seen.status() != null)
+                .max(Comparator.comparing((Seen seen) -> seen.node().equals(leader))
+                        .thenComparing(seen ->
+                                seen.status() == null ? -1 : seen.status().getCommittedIndex()))
+                .map(Seen::status)
+                .map(GetQuorumStatusResponse::getMembersList)
+                .orElse(List.of());
+    }
+
+    public Optional<QuorumMember> member(String node) {
+        return members().stream()
+                .filter(member -> member.getNode().equals(node))
+                .findFirst();
+    }
+
+    /** Whether a serving quorum counts the node as a member; a single member may not have heard of a removal. */
+    public boolean hasMember(String node) {
+        return ready() && member(node).isPresent();
+    }
+
+    public Optional<Seen> find(String node) {
+        return nodes.stream().filter(seen -> seen.node().equals(node)).findFirst();
+    }
+}

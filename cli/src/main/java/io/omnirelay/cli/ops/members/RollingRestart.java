@@ -1,0 +1,299 @@
+package io.omnirelay.cli.ops.members;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.v1.QuorumMember;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.TransferLeadershipRequest;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
+import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Restarts members one after the other, so that all but one serve at any time: first those that are down, then the
+ * followers, then the leader, which hands over before.
+ *
+ * <p>Thread: one, except for {@link #stop}.
+ */
+public final class RollingRestart {
+    private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
+
+    /** An election or a busy moment is over by then; what lasts longer is for people to see to. */
+    private static final Duration OTHERS_LIMIT = Duration.ofSeconds(15);
+
+    private static final long PAUSE_MS = 150;
+
+    /** How a member's process is restarted. */
+    public interface Means {
+        /** Whether it can restart this member at all. */
+        boolean reaches(String node);
+
+        /**
+         * Starts a new process, after it has ended the one that runs.
+         *
+         * @param limit for the new one to serve, if this can wait for it
+         * @throws RegistryException if there is no new process, or it has ended
+         */
+        void restart(QuorumMember member, Duration limit) throws IOException;
+
+        /** Makes {@link #restart} end soon, but not while the member is down. Thread: any. */
+        void stop();
+    }
+
+    private final Session session;
+    private final MemberPoll poll;
+    private final Means means;
+    private final Progress progress;
+    private volatile boolean hasBegun;
+    private volatile boolean stopped;
+
+    public RollingRestart(Session session, MemberPoll poll, Means means, Streams streams) {
+        this.session = session;
+        this.poll = poll;
+        this.means = means;
+        this.progress = new Progress(streams);
+    }
+
+    /** Ends the run soon: no further member is touched. Thread: any. */
+    public void stop() {
+        stopped = true;
+        means.stop();
+    }
+
+    public boolean isStopped() {
+        return stopped;
+    }
+
+    /** Whether a member was restarted, or may have been. */
+    public boolean hasBegun() {
+        return hasBegun;
+    }
+
+    /**
+     * Restarts the members, or one.
+     *
+     * @param only  one member; null: all
+     * @param begun members that have started since then are left alone
+     * @param limit for each to serve again
+     * @param say   is told of each step
+     * @return the members after it
+     * @throws RegistryException when a member does not come back, or another does not serve before it can be restarted
+     */
+    public QuorumView run(@Nullable String only, Instant begun, Duration limit, Consumer<String> say)
+            throws IOException {
+        Duration othersLimit = limit.compareTo(OTHERS_LIMIT) < 0 ? limit : OTHERS_LIMIT;
+        QuorumView view = await(
+                othersLimit,
+                now -> now.members().isEmpty() ? Optional.of("no member answers yet") : Optional.empty(),
+                missing -> RegistryException.of(
+                        ErrorCode.NO_QUORUM,
+                        "no member answers",
+                        "Start them: omnirelay quorum up, or their services."));
+        Set<String> left = left(view, only, begun);
+        Set<String> elsewhere = new TreeSet<>(only == null ? left : Set.of());
+        elsewhere.removeIf(means::reaches);
+        left.removeAll(elsewhere);
+        while (!left.isEmpty() && !stopped) {
+            String node = next(view, left);
+            if (answers(view, node)) {
+                view = await(othersLimit, now -> obstacle(now, node), missing -> notRestarted(node, missing));
+                view = handOver(view, node, othersLimit, say);
+            }
+            if (stopped) {
+                break;
+            }
+            long startNanos = System.nanoTime();
+            hasBegun = true;
+            means.restart(member(view, node), limit);
+            view = await(
+                    limit,
+                    now -> absence(now, node, startNanos),
+                    missing -> notBack(
+                            node + " was restarted, but " + missing, "See how it goes: omnirelay quorum status"));
+            if (stopped) {
+                break;
+            }
+            say.accept(node + " restarted, and serves after "
+                    + Duration.ofNanos(System.nanoTime() - startNanos).toMillis() / 100 / 10.0 + " s");
+            left.remove(node);
+        }
+        elsewhere.forEach(node -> say.accept(node + " runs elsewhere: restart it there"));
+        return view;
+    }
+
+    private static Set<String> left(QuorumView view, @Nullable String only, Instant begun) {
+        Set<String> members =
+                view.members().stream().map(QuorumMember::getNode).collect(Collectors.toCollection(TreeSet::new));
+        if (only != null) {
+            if (!members.contains(only)) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--node: " + only + " is no member of the quorum",
+                        "Give one of " + String.join(", ", members) + ".");
+            }
+            members.retainAll(Set.of(only));
+        }
+        Instant now = Instant.now();
+        members.removeIf(node -> uptime(view, node)
+                .filter(uptime -> !now.minus(uptime).isBefore(begun))
+                .isPresent());
+        return members;
+    }
+
+    private static String next(QuorumView view, Set<String> left) {
+        return left.stream()
+                .min(Comparator.comparing((String node) -> answers(view, node))
+                        .thenComparing(node -> node.equals(view.leader()))
+                        .thenComparing(Comparator.naturalOrder()))
+                .orElseThrow();
+    }
+
+    private static QuorumMember member(QuorumView view, String node) {
+        return view.member(node)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        node + " was removed from the quorum meanwhile",
+                        "See who is left: omnirelay quorum members list"));
+    }
+
+    private static boolean answers(QuorumView view, String node) {
+        return view.find(node).filter(seen -> seen.status() != null).isPresent();
+    }
+
+    private static Optional<Duration> uptime(QuorumView view, String node) {
+        return view.find(node)
+                .map(Seen::status)
+                .map(status -> Duration.ofSeconds(
+                        status.getUptime().getSeconds(), status.getUptime().getNanos()));
+    }
+
+    /** Why the member cannot be spared now; empty if all others serve. */
+    private static Optional<String> obstacle(QuorumView view, String node) {
+        return view.members().stream()
+                .filter(member -> !member.getNode().equals(node))
+                .flatMap(member -> lack(view, member).stream())
+                .findFirst();
+    }
+
+    /** A member is ready only when it has applied everything that was acknowledged before it was asked. */
+    private static Optional<String> lack(QuorumView view, QuorumMember member) {
+        Optional<Seen> seen = view.find(member.getNode());
+        String trouble = seen.map(Seen::trouble).orElse("");
+        if (!trouble.isEmpty()) {
+            return Optional.of(member.getNode() + ": " + trouble);
+        }
+        if (seen.filter(Seen::ready).isEmpty()) {
+            return Optional.of(
+                    member.getNode() + (answers(view, member.getNode()) ? " is not ready" : " does not answer"));
+        }
+        return member.getMembership().equals("listener")
+                ? Optional.of(member.getNode() + " has no vote yet")
+                : Optional.empty();
+    }
+
+    /** Why the restarted member does not count yet; empty if it serves. */
+    private static Optional<String> absence(QuorumView view, String node, long startNanos) {
+        Duration sinceStart = Duration.ofNanos(System.nanoTime() - startNanos);
+        if (uptime(view, node)
+                .filter(uptime -> uptime.compareTo(sinceStart) > 0)
+                .isPresent()) {
+            return Optional.of("its former process still runs");
+        }
+        return view.member(node)
+                .map(member -> lack(view, member))
+                .orElseGet(() -> Optional.of("the quorum does not know it"));
+    }
+
+    /** Has another member lead while this one still serves: its end then costs no election. */
+    private QuorumView handOver(QuorumView view, String node, Duration limit, Consumer<String> say) {
+        boolean hasOthers = view.members().size() > 1;
+        if (!view.leader().equals(node) || !hasOthers) {
+            return view;
+        }
+        QuorumView after = await(limit, now -> leadership(now, node), missing -> notRestarted(node, missing));
+        if (!stopped) {
+            say.accept(node + " has handed over to " + after.leader());
+        }
+        return after;
+    }
+
+    private Optional<String> leadership(QuorumView view, String node) {
+        if (!view.leader().equals(node)) {
+            return obstacle(view, node);
+        }
+        try {
+            session.client()
+                    .call(
+                            QuorumServiceGrpc.getTransferLeadershipMethod(),
+                            TransferLeadershipRequest.getDefaultInstance(),
+                            new CallSettings(OTHERS_LIMIT, null, true));
+            return Optional.of("it hands over");
+        } catch (RegistryException e) {
+            return Optional.of("it does not hand over: " + e.detail().getMessage());
+        }
+    }
+
+    /**
+     * Asks until nothing is missing.
+     *
+     * @param late makes the error of what is missing when the time is up
+     */
+    private QuorumView await(
+            Duration limit, Function<QuorumView, Optional<String>> question, Function<String, RegistryException> late) {
+        long startNanos = System.nanoTime();
+        try {
+            while (true) {
+                QuorumView view = poll.ask(ASK_LIMIT);
+                Optional<String> missing = question.apply(view);
+                if (missing.isEmpty() || stopped) {
+                    return view;
+                }
+                if (System.nanoTime() - startNanos > limit.toNanos()) {
+                    throw late.apply(missing.get());
+                }
+                progress.show("waiting: " + missing.get());
+                pause();
+            }
+        } finally {
+            progress.clear();
+        }
+    }
+
+    private static RegistryException notRestarted(String node, String why) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                node + " was not restarted: " + why,
+                "All others must serve first: omnirelay quorum status says what helps.");
+    }
+
+    /** The error of a member that was stopped and does not serve again. */
+    public static RegistryException notBack(String message, String hint) {
+        return new RegistryException(RegistryException.detail(ErrorCode.INTERNAL, message, hint)
+                .setCode("NOT_READY")
+                // It is about no change of a record.
+                .clearApplied()
+                .build());
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(PAUSE_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+package io.omnirelay.cli.ops.members;
+
+import io.meshkit.v1.QuorumMember;
+import io.omnirelay.cli.ops.OperatorScript;
+import io.omnirelay.cli.output.Streams;
+import java.time.Duration;
+import java.util.Map;
+
+/** Restarts members by a command of the operator's, which reaches their hosts. */
+public final class ScriptedRestart implements RollingRestart.Means {
+    private final OperatorScript script;
+
+    public ScriptedRestart(String command, Streams streams) {
+        this.script = new OperatorScript(command, streams);
+    }
+
+    @Override
+    public boolean reaches(String node) {
+        return true;
+    }
+
+    @Override
+    public void restart(QuorumMember member, Duration limit) {
+        String node = member.getNode();
+        Map<String, String> variables =
+                Map.of("OMNIRELAY_NODE", node, "OMNIRELAY_HOST", Addresses.host(member.getRaftAddress()));
+        try {
+            String failure = script.run(Map.of(node, variables)).get(node);
+            if (failure != null) {
+                throw RollingRestart.notBack(
+                        "the command has failed for " + node + ": " + failure,
+                        "No further member was touched. See whether " + node + " runs: omnirelay quorum status");
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void stop() {
+        script.stop();
+    }
+}

@@ -1,0 +1,190 @@
+package io.omnirelay.cli.ops.regions;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationMutationResponse;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.omnirelay.cli.common.Poller;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Streams;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Sees one failover to its end. The quorums go on without it, so a lost answer decides nothing: it asks both sides
+ * what has happened, and repeats the request under the same id while neither knows of it. Not thread-safe.
+ */
+public final class FailoverRun {
+    /** Beyond the pause that is allowed: time for an election on each side. */
+    public static final Duration GRACE = Duration.ofMinutes(1);
+
+    private final Function<String, Session> regions;
+    private final Consumer<String> steps;
+    private final Session asked;
+    private final Duration limit;
+    private final Poller poller;
+    private final PromoteRegionRequest request;
+    private final ReplicationMutationResponse.Builder known = ReplicationMutationResponse.newBuilder();
+    private MutationOptions options = MutationOptions.getDefaultInstance();
+    private String id = "";
+
+    /**
+     * @param regions opens the session with a region, by its name
+     * @param asked   the primary, or the target of a forced failover
+     * @param grace   how long to wait beyond the pause that the request allows
+     * @param steps   is notified of each completed step, in a sentence
+     */
+    public FailoverRun(
+            Function<String, Session> regions,
+            Session asked,
+            PromoteRegionRequest request,
+            Duration grace,
+            Streams streams,
+            Consumer<String> steps) {
+        this.regions = regions;
+        this.steps = steps;
+        this.asked = asked;
+        this.request = request;
+        this.limit = grace.plusSeconds(request.getPauseMax().getSeconds());
+        // The poller's own timeout would read as a refusal, so ours comes first.
+        this.poller = new Poller(streams, limit.multipliedBy(10));
+    }
+
+    /**
+     * @return the answer, with the record as it is when the failover is done
+     * @throws RegistryException PRECONDITION_FAILED if it is refused or aborted, DEADLINE_EXCEEDED if its end is unknown
+     */
+    public ReplicationMutationResponse begin(MutationOptions given) {
+        id = given.getRequestId().isEmpty() ? UUID.randomUUID().toString() : given.getRequestId();
+        options = given.toBuilder().setRequestId(id).build();
+        try {
+            send();
+        } catch (RegistryException e) {
+            if (e.detail().getApplied() != ErrorDetail.Applied.APPLIED_UNKNOWN) {
+                throw e;
+            }
+            steps.accept("No answer came; asking what has happened.");
+        }
+        return await();
+    }
+
+    /** As {@link #begin}, for one that runs. */
+    public ReplicationMutationResponse attach(Replication running) {
+        id = running.getFailover().getId();
+        learn(running);
+        return await();
+    }
+
+    private void send() {
+        ReplicationMutationResponse answer =
+                asked.call(ReplicationServiceGrpc.getPromoteRegionMethod(), request, options);
+        known.setResult(answer.getResult()).clearChecks().addAllChecks(answer.getChecksList());
+        if (answer.getReplication().hasFailover()) {
+            id = answer.getReplication().getFailover().getId();
+            learn(answer.getReplication());
+        }
+    }
+
+    private Failover failover() {
+        return known.getReplication().getFailover();
+    }
+
+    private boolean hasEnded() {
+        return known.hasReplication() && !Regions.runs(failover());
+    }
+
+    private ReplicationMutationResponse await() {
+        long begunNanos = System.nanoTime();
+        poller.await(() -> {
+            if (hasEnded() || System.nanoTime() - begunNanos > limit.toNanos()) {
+                return Optional.empty();
+            }
+            look();
+            String text = "waiting for " + request.getRegion() + " to take over";
+            return hasEnded() ? Optional.empty() : Optional.of(new Poller.Missing(text, text));
+        });
+        if (!hasEnded()) {
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "the end of the failover to " + request.getRegion() + " is not known yet",
+                    "The regions go on by themselves: see `omnirelay mesh replication status`, or repeat this to wait again.");
+        }
+        if (failover().getStep() == FailoverStep.FAILOVER_STEP_ABORTED) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "aborted: " + failover().getTo() + " did not catch up in time; "
+                            + failover().getFrom() + " stays the primary",
+                    "Nothing was lost. See `omnirelay mesh replication status`, or allow more with --pause-max.");
+        }
+        return known.build();
+    }
+
+    private void look() {
+        GetReplicationStatusResponse status = status();
+        learn(status.getOwn().getReplication());
+        learn(Regions.seen(status, request.getRegion()).getState().getReplication());
+        if (!known.hasReplication()) {
+            send();
+        }
+    }
+
+    private GetReplicationStatusResponse status() {
+        try {
+            return Regions.status(asked);
+        } catch (RegistryException e) {
+            if (!e.code().retryable()) {
+                throw e;
+            }
+            try {
+                return Regions.status(regions.apply(request.getRegion()));
+            } catch (RegistryException atTarget) {
+                // A token counts in one region only: the target's refusal says nothing about the failover.
+                e.addSuppressed(atTarget);
+                throw e;
+            }
+        }
+    }
+
+    private void learn(Replication seen) {
+        Failover now = seen.getFailover();
+        if (hasEnded()) {
+            return;
+        }
+        if (!now.getId().equals(id)) {
+            if (known.hasReplication()
+                    && Regions.epoch(seen).getEpoch()
+                            > Regions.epoch(known.getReplication()).getEpoch()) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "another failover has come since: " + ReplicationTexts.summary(seen),
+                        "See both: omnirelay mesh audit list --kind replication");
+            }
+            return;
+        }
+        if (now.getStepValue() <= failover().getStepValue()) {
+            return;
+        }
+        if (!now.getForced() && !known.hasReplication()) {
+            steps.accept("Writes have stopped in " + now.getFrom() + ".");
+        }
+        if (!now.getForced() && isHandedOver(now) && !isHandedOver(failover())) {
+            steps.accept(now.getTo() + " has the last change; " + now.getFrom() + " has handed over.");
+        }
+        known.setReplication(seen);
+    }
+
+    private static boolean isHandedOver(Failover failover) {
+        return failover.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER
+                || failover.getStep() == FailoverStep.FAILOVER_STEP_DONE;
+    }
+}

@@ -1,0 +1,89 @@
+package io.omnirelay.cli.ops.regions;
+
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ListLostChangesRequest;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.OutputFile;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.nio.file.Path;
+import java.util.Iterator;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
+
+/** What an invalidated region has and the primary has not, read a page at a time. */
+public record LostChanges(Session session) {
+    private record Row(AuditEntry entry, RecordChange change) {}
+
+    private static final Table<Row> TABLE = Table.<Row>builder()
+            .heavy("TIME", row -> Names.of(row.entry().getTime()))
+            .heavy("VERB", row -> row.entry().getVerb())
+            .heavy("KIND", row -> row.change().getKind())
+            .name("NAME", row -> row.change().getName())
+            .text("ACTOR", row -> row.entry().getActor())
+            .text("TICKET", row -> row.entry().getChangeTicket())
+            .prose("REASON", row -> row.entry().getReason())
+            .build();
+
+    /** Oldest first. */
+    public Iterator<AuditEntry> entries() {
+        return Stream.iterate(
+                        page(0),
+                        page -> !page.isEmpty(),
+                        page -> page(page.getLast().getOrigin().getAfter().getSequence()))
+                .flatMap(List::stream)
+                .iterator();
+    }
+
+    private List<AuditEntry> page(long afterSequence) {
+        return session.call(
+                        ReplicationServiceGrpc.getListLostChangesMethod(),
+                        ListLostChangesRequest.newBuilder()
+                                .setAfterSequence(afterSequence)
+                                .build())
+                .getEntriesList();
+    }
+
+    public void print(Streams streams) {
+        Table<Row>.Printer printer = TABLE.printer(streams);
+        for (Iterator<AuditEntry> all = entries();
+                all.hasNext() && !streams.out().checkError(); ) {
+            AuditEntry entry = all.next();
+            entry.getChangesList().forEach(change -> printer.add(new Row(entry, change)));
+        }
+        printer.finish();
+    }
+
+    /**
+     * Writes them as YAML to a new file, which only its owner may read and which is on disk after return.
+     *
+     * @return how many changes of records it holds
+     */
+    public long save(Path file, RegionState own) {
+        AtomicLong listed = new AtomicLong();
+        OutputFile.create(file, out -> {
+            out.println("# Changes that this region had accepted, and that a forced failover has lost. Oldest first.");
+            out.println("region: " + Json.quote(own.getRegion()));
+            out.println("lostRecords: " + own.getLostRecords());
+            Iterator<AuditEntry> all = entries();
+            out.println(all.hasNext() ? "entries:" : "entries: []");
+            while (all.hasNext() && !out.checkError()) {
+                AuditEntry.Builder entry =
+                        all.next().toBuilder().clearHash().clearTerm().clearLogIndex();
+                entry.getOriginBuilder().clearRetry().clearCounters();
+                out.println(Json.item(Json.yaml(entry.build())));
+                // Not its changes: an approval that it has used is among those, and is not replicated.
+                listed.addAndGet(entry.getOrigin().getAfter().getSequence()
+                        - entry.getOrigin().getBefore().getSequence());
+            }
+            out.println("listedRecords: " + listed);
+        });
+        return listed.get();
+    }
+}

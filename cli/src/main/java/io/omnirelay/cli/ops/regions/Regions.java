@@ -1,0 +1,112 @@
+package io.omnirelay.cli.ops.regions;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverEpoch;
+import io.meshkit.v1.FailoverStep;
+import io.meshkit.v1.GetReplicationStatusRequest;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.ListRegionsRequest;
+import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionState;
+import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.omnirelay.cli.common.Session;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Reads what a quorum knows about the regions. */
+public final class Regions {
+    private Regions() {}
+
+    public static GetReplicationStatusResponse status(Session session) {
+        return session.call(
+                ReplicationServiceGrpc.getGetReplicationStatusMethod(),
+                GetReplicationStatusRequest.getDefaultInstance());
+    }
+
+    public static ListRegionsResponse list(Session session, Duration limit) {
+        return session.client()
+                .call(
+                        ReplicationServiceGrpc.getListRegionsMethod(),
+                        ListRegionsRequest.getDefaultInstance(),
+                        session.settings().withDeadline(limit));
+    }
+
+    /** As {@link #list}; none if the server refuses for good, as one does that is too old to know of regions. */
+    public static ListRegionsResponse listIfAny(Session session) {
+        try {
+            return list(session, session.settings().deadline());
+        } catch (RegistryException e) {
+            if (e.code().retryable()) {
+                throw e;
+            }
+            return ListRegionsResponse.getDefaultInstance();
+        }
+    }
+
+    /** The current one, which names the primary; the default if nothing is replicated. */
+    public static FailoverEpoch epoch(Replication replication) {
+        return replication.getEpochsCount() == 0
+                ? FailoverEpoch.getDefaultInstance()
+                : replication.getEpochsList().getLast();
+    }
+
+    /** How the quorum sees a region; the default if it does not know it. */
+    static RegionStatus seen(GetReplicationStatusResponse status, String region) {
+        return status.getRegionsList().stream()
+                .filter(one -> one.getRegion().equals(region))
+                .findFirst()
+                .orElse(RegionStatus.getDefaultInstance());
+    }
+
+    public static RegistryException notReplicated() {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "this quorum takes part in no replication",
+                "Make it the first region: omnirelay mesh replication start REGION");
+    }
+
+    public static boolean runs(Failover failover) {
+        return failover.getStep() == FailoverStep.FAILOVER_STEP_WRITES_STOPPED
+                || failover.getStep() == FailoverStep.FAILOVER_STEP_HANDED_OVER;
+    }
+
+    /** What needs an operator's attention, in sentences. */
+    public static List<String> warnings(GetReplicationStatusResponse status) {
+        List<String> warnings = new ArrayList<>();
+        for (RegionStatus region : status.getRegionsList()) {
+            String name = region.getRegion();
+            RegionState state = region.getState();
+            if (!region.getReachable()) {
+                warnings.add(name + " does not answer: " + region.getProblem());
+            } else if (state.getRole() == RegionRole.REGION_ROLE_INVALIDATED) {
+                warnings.add(name + " is invalidated, with " + changes(state.getLostRecords())
+                        + " that the primary lacks: omnirelay mesh replication rejoin " + name);
+            } else if (!state.getTrouble().isEmpty()) {
+                warnings.add((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble());
+            } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
+                warnings.add(name + " still copies the records, and cannot take over yet");
+            } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
+                warnings.add(name + " does not follow: add it again, or remove it");
+            }
+        }
+        if (seen(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
+            warnings.add(
+                    status.getOwn().getRegion() + " was removed, and is read-only: omnirelay mesh replication leave");
+        }
+        if (status.getOwn().getReplication().getFenced()) {
+            warnings.add("writes are fenced: omnirelay mesh replication unfence");
+        }
+        warnings.addAll(status.getDriftList());
+        return warnings;
+    }
+
+    public static String changes(long count) {
+        return count + (count == 1 ? " change" : " changes");
+    }
+}

@@ -1,0 +1,120 @@
+package io.omnirelay.cli.ops.regions;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.v1.Failover;
+import io.meshkit.v1.FailoverEpoch;
+import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.PreflightCheck;
+import io.meshkit.v1.RegionComparison;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ReplicationPosition;
+import io.meshkit.v1.ReplicationScope;
+import io.omnirelay.cli.output.Names;
+import io.omnirelay.cli.output.Prose;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.Visible;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+
+/** How regions, failovers and comparisons are shown to people. */
+public final class ReplicationTexts {
+    private static final Table<RegionStatus> REGIONS = Table.<RegionStatus>builder()
+            .name("REGION", RegionStatus::getRegion)
+            .state("ROLE", region -> Names.of(region.getState().getRole()))
+            .state("LINK", region -> region.getReachable() ? "up" : "down")
+            .text("POSITION", region -> position(region.getState().getPosition()))
+            .number("BEHIND", region -> hasLag(region) ? Long.toString(region.getLagRecords()) : "")
+            .heavy("LAG", region -> hasLag(region) ? time(Durations.toMillis(region.getLag())) : "")
+            .text("SILENT", region -> region.getReachable() ? "" : Names.of(region.getSilentFor()))
+            .text("TRANSPORT", RegionStatus::getTransport)
+            .build();
+
+    private static final Table<RegionComparison> COMPARISONS = Table.<RegionComparison>builder()
+            .name("REGION", RegionComparison::getRegion)
+            .state("RESULT", one -> !one.getProblem().isEmpty() ? "unknown" : one.getEqual() ? "equal" : "diverged")
+            .text("POSITION", one -> position(one.getPosition()))
+            .number("RECORDS", RegionComparison::getRecords)
+            .build();
+
+    private ReplicationTexts() {}
+
+    public static void status(GetReplicationStatusResponse status, Streams streams) {
+        REGIONS.print(status.getRegionsList(), streams);
+        if (streams.rows() == Streams.Rows.NAMES) {
+            return;
+        }
+        Replication replication = status.getOwn().getReplication();
+        Prose.wrap("As " + status.getOwn().getRegion() + " sees it: " + summary(replication), "", streams.out());
+        if (replication.hasFailover()) {
+            Failover last = replication.getFailover();
+            Prose.wrap(
+                    (last.getForced() ? "Forced" : "Planned") + " failover from " + last.getFrom() + " to "
+                            + last.getTo() + " at " + Names.of(last.getStartedAt()) + ", ticket "
+                            + Visible.line(last.getChangeTicket()) + ": " + Names.of(last.getStep()) + ".",
+                    "",
+                    streams.out());
+        }
+        Regions.warnings(status).forEach(warning -> warn(warning, streams.out()));
+    }
+
+    /** A command gets a line of its own, so that it can be copied. */
+    private static void warn(String warning, PrintStream out) {
+        Prose.wrap("warning: " + warning.replace(": omnirelay ", ":\nomnirelay "), "", out);
+    }
+
+    public static String summary(Replication replication) {
+        FailoverEpoch epoch = Regions.epoch(replication);
+        ReplicationScope scope = replication.getScope();
+        return epoch.getRegion() + " is the primary of "
+                + (scope.getKindsCount() == 0 ? "all kinds" : String.join(", ", scope.getKindsList()))
+                + (scope.getNamespacesCount() == 0
+                        ? ""
+                        : " (shards of " + String.join(", ", scope.getNamespacesList()) + ")")
+                + ", in epoch " + epoch.getEpoch() + ".";
+    }
+
+    public static void comparisons(List<RegionComparison> comparisons, Streams streams) {
+        COMPARISONS.print(comparisons, streams);
+        if (streams.rows() == Streams.Rows.NAMES) {
+            return;
+        }
+        for (RegionComparison one : comparisons) {
+            Stream.concat(
+                            one.getDifferencesList().stream(),
+                            Stream.of(one.getMore() ? "more records differ" : "", one.getProblem()))
+                    .filter(line -> !line.isEmpty())
+                    .forEach(line -> Prose.wrap(one.getRegion() + ": " + Visible.line(line), "", streams.out()));
+        }
+    }
+
+    /** Not as a table that cuts its cells: each word of a finding may decide. */
+    public static void preflight(List<PreflightCheck> checks, PrintStream out) {
+        int width = checks.stream().mapToInt(check -> check.getName().length()).reduce("CHECK".length(), Math::max);
+        String row = "%-" + width + "s  %-6s  ";
+        out.println(String.format(Locale.ROOT, row, "CHECK", "RESULT") + "FOUND");
+        for (PreflightCheck check : checks) {
+            Prose.beside(
+                    String.format(Locale.ROOT, row, Visible.line(check.getName()), check.getPassed() ? "ok" : "FAILED"),
+                    check.getFound(),
+                    out);
+        }
+    }
+
+    /** For the others, 0 would read as up to date. */
+    private static boolean hasLag(RegionStatus region) {
+        return region.getState().getRole() == RegionRole.REGION_ROLE_FOLLOWER;
+    }
+
+    private static String position(ReplicationPosition position) {
+        return position.getEpoch() == 0 ? "" : position.getEpoch() + ":" + position.getSequence();
+    }
+
+    public static String time(long millis) {
+        return millis < 10_000 ? millis + "ms" : Names.of(Durations.fromMillis(millis));
+    }
+}

@@ -1,0 +1,59 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.QuorumAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+
+/** The two CAs with which nodes issue certificates. Each of the first nodes has their keys, and so does the operator. */
+record Issuers(CertificateAuthority workloads, CertificateAuthority members) {
+    private static final String WORKLOADS = "issuer";
+    private static final String MEMBERS = "member-issuer";
+
+    static Issuers create(String clusterId) {
+        return new Issuers(
+                QuorumAuthority.WORKLOADS.create(clusterId, QuorumFiles.CA_VALIDITY),
+                QuorumAuthority.MEMBERS.create(clusterId, QuorumFiles.CA_VALIDITY));
+    }
+
+    /** Whether the directory has both keys. */
+    static boolean areIn(Path tls) {
+        return Files.exists(tls.resolve(WORKLOADS + ".key")) && Files.exists(tls.resolve(MEMBERS + ".key"));
+    }
+
+    static Issuers load(Path tls) throws IOException {
+        return new Issuers(authority(tls, WORKLOADS), authority(tls, MEMBERS));
+    }
+
+    /** The CA whose certificate and key are {@code NAME.pem} and {@code NAME.key} in the directory. */
+    static CertificateAuthority authority(Path tls, String name) throws IOException {
+        Path key = tls.resolve(name + ".key");
+        try {
+            return CertificateAuthority.load(Files.readString(tls.resolve(name + ".pem")), Files.readString(key));
+        } catch (GeneralSecurityException e) {
+            throw new IOException(key + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** Writes the operator's copy, which a recovery needs if all nodes are lost. */
+    void keep(Layout layout) throws IOException {
+        write(layout.tls());
+    }
+
+    /** Writes a node's copy, and the CAs of the clients that it trusts. */
+    void give(Path tls, CertificateAuthority clientCa) throws IOException {
+        write(tls);
+        QuorumFiles.write(
+                tls.resolve("client-ca.pem"),
+                clientCa.root().certificatePem() + workloads.root().certificatePem());
+    }
+
+    private void write(Path tls) throws IOException {
+        QuorumFiles.write(tls.resolve(WORKLOADS + ".pem"), workloads.root().certificatePem());
+        QuorumFiles.write(tls.resolve(WORKLOADS + ".key"), workloads.root().privateKeyPem());
+        QuorumFiles.write(tls.resolve(MEMBERS + ".pem"), members.root().certificatePem());
+        QuorumFiles.write(tls.resolve(MEMBERS + ".key"), members.root().privateKeyPem());
+    }
+}

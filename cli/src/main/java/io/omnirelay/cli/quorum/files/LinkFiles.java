@@ -1,0 +1,138 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.omnirelay.cli.output.FileTrouble;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/**
+ * What the nodes in a quorum's directory need to talk to other regions: a certificate to call them with, trust in their
+ * servers and clients, and the settings. Every step can be repeated.
+ */
+public record LinkFiles(Layout layout) {
+    private static final String SETTINGS =
+            "replication: {certificate: tls/link.pem, key: tls/link.key, ca: ../tls/ca.pem}\n";
+    private static final Pattern HAS_SETTINGS = Pattern.compile("(?m)^replication:");
+    private static final Duration RENEWED_BEFORE = QuorumFiles.VALIDITY.dividedBy(2);
+
+    /**
+     * The authorities of another quorum that can be trusted. Its workload CA is not among them: each of its nodes has
+     * that key, and could sign for an administrator here.
+     *
+     * @param clients signs its administrator and its link
+     * @param servers sign its nodes
+     */
+    public record Authorities(X509Certificate clients, List<X509Certificate> servers) {
+
+        /** @param named a quorum's tls/ca.pem, or its directory */
+        public static Authorities of(Path named) {
+            Path file = Files.isDirectory(named) ? new Layout(named).tls("ca.pem") : named;
+            String hint = "Name the tls/ca.pem that `quorum init` or `quorum up` has made for the other quorum.";
+            List<X509Certificate> all;
+            try {
+                all = read(file);
+            } catch (IOException e) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST, file + " cannot be read: " + FileTrouble.reason(e), hint, e);
+            }
+            // Its own come first; those after them are of the regions that it trusts.
+            if (all.size() < 2
+                    || !isRoot(all.get(0), QuorumAuthority.CLIENTS)
+                    || !isRoot(all.get(1), QuorumAuthority.MEMBERS)) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        file + " does not begin with a quorum's client CA and member CA",
+                        hint);
+            }
+            return new Authorities(all.getFirst(), all.subList(0, 2));
+        }
+
+        private static boolean isRoot(X509Certificate certificate, QuorumAuthority kind) {
+            return kind.hasIssued(certificate) && certificate.getBasicConstraints() >= 0;
+        }
+    }
+
+    /** @return the files that have changed */
+    public List<Path> link(List<Authorities> others) throws IOException {
+        CertificateAuthority issuer = new LostFiles(layout).authority("ca");
+        List<Path> changed = new ArrayList<>(trust(
+                layout.tls("ca.pem"),
+                others.stream().flatMap(other -> other.servers().stream()).toList()));
+        for (String node : new NodeMarks(layout).nodes()) {
+            Path tls = layout.node(node).resolve("tls");
+            changed.addAll(trust(
+                    tls.resolve("client-ca.pem"),
+                    others.stream().map(Authorities::clients).toList()));
+            changed.addAll(certify(tls, issuer));
+            String settings = Files.readString(layout.config(node));
+            if (!HAS_SETTINGS.matcher(settings).find()) {
+                SecretFiles.write(layout.config(node), settings.stripTrailing() + "\n" + SETTINGS);
+                changed.add(layout.config(node));
+            }
+        }
+        return changed;
+    }
+
+    private List<Path> certify(Path tls, CertificateAuthority issuer) throws IOException {
+        Path certificate = tls.resolve("link.pem");
+        Path key = tls.resolve("link.key");
+        String spiffeId = "spiffe://" + ClientContext.load(layout.clientYaml()).clusterId() + "/region/link";
+        CertificateRequest request = CertificateRequest.forClient("link", spiffeId, QuorumFiles.VALIDITY);
+        if (!Files.exists(certificate) || !Files.exists(key)) {
+            Credential link = issuer.issue(request);
+            Files.deleteIfExists(certificate);
+            SecretFiles.write(key, link.privateKeyPem());
+            SecretFiles.write(certificate, link.certificatePem());
+            return List.of(key, certificate);
+        }
+        X509Certificate held = read(certificate).getFirst();
+        if (!QuorumAuthority.CLIENTS.hasIssued(held)
+                || Instant.now()
+                        .plus(RENEWED_BEFORE)
+                        .isBefore(held.getNotAfter().toInstant())) {
+            return List.of();
+        }
+        // The key stays, so that the two files match at every moment.
+        SecretFiles.write(certificate, Pem.encode(issuer.certify(held.getPublicKey(), request)));
+        return List.of(certificate);
+    }
+
+    private static List<Path> trust(Path file, List<X509Certificate> authorities) throws IOException {
+        List<X509Certificate> trusted = read(file);
+        String missing = authorities.stream()
+                .distinct()
+                .filter(one -> !trusted.contains(one))
+                .map(Pem::encode)
+                .collect(Collectors.joining());
+        if (missing.isEmpty()) {
+            return List.of();
+        }
+        SecretFiles.write(file, Files.readString(file).stripTrailing() + "\n" + missing);
+        return List.of(file);
+    }
+
+    private static List<X509Certificate> read(Path file) throws IOException {
+        try {
+            return Pem.certificates(Files.readString(file));
+        } catch (CertificateException e) {
+            throw new IOException(file + " holds no certificates: " + e.getMessage(), e);
+        }
+    }
+}

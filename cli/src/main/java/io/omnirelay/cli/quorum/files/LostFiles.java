@@ -1,0 +1,98 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Nodes of the original quorum whose whole directory is gone. Their files are created again, with the keys of the
+ * authorities, which are kept here, and the configuration of a remaining node as the model.
+ */
+public record LostFiles(Layout layout) {
+    private static final Pattern MEMBER =
+            Pattern.compile("(?m)^  - \\{node: ([A-Za-z0-9._-]+), host: ([^,\"]+), https-port: (\\d+), .*}$");
+    private static final Pattern NODE = Pattern.compile("(?m)^node: \\{id: [^,]+, data-dir: data, ");
+    private static final Pattern LISTEN = Pattern.compile("(?m)^listen: \\{.*}$");
+    private static final Pattern CLUSTER = Pattern.compile("(?m)^cluster: \\{id: ([^,]+), ");
+
+    /** Empty if the files cannot be created: without the keys, or if the model's configuration was rewritten. */
+    public List<NodeSpec> find() throws IOException {
+        List<String> present = new NodeMarks(layout).nodes();
+        if (present.isEmpty() || !Files.exists(layout.tls("ca.key")) || !Files.exists(layout.tls("raft-ca.key"))) {
+            return List.of();
+        }
+        String example = Files.readString(layout.config(present.get(0)));
+        if (!isModel(example)) {
+            return List.of();
+        }
+        return MEMBER.matcher(example)
+                .results()
+                .map(LostFiles::spec)
+                .filter(node -> !present.contains(node.node()))
+                .toList();
+    }
+
+    /** Whether the configuration still has the lines that {@link #configOf} replaces. */
+    static boolean isModel(String config) {
+        return Stream.of(NODE, LISTEN, CLUSTER)
+                .allMatch(line -> line.matcher(config).find());
+    }
+
+    /** The model's configuration with the node's id and ports. */
+    static String configOf(NodeSpec node, String model) {
+        String named = NODE.matcher(model).replaceFirst("node: {id: " + node.node() + ", data-dir: data, ");
+        return LISTEN.matcher(named).replaceFirst("listen: {" + NodeYaml.ports(node) + "}");
+    }
+
+    private static NodeSpec spec(MatchResult member) {
+        return new NodeSpec(member.group(1), member.group(2), Integer.parseInt(member.group(3)));
+    }
+
+    /** Creates all files atomically. The node creates its data directory itself. */
+    public void make(NodeSpec node) throws IOException {
+        String model = new NodeMarks(layout).nodes().get(0);
+        Path directory = layout.node(node.node());
+        Path fresh = directory.resolveSibling("." + node.node() + ".new");
+        Path tls = fresh.resolve("tls");
+        SecretFiles.createDirectories(tls);
+        SecretFiles.createDirectories(fresh.resolve("log"));
+        copyShared(layout.node(model).resolve("tls"), tls);
+        String example = Files.readString(layout.config(model));
+        QuorumFiles.certify(tls, node, List.of(), clusterId(example), authority("ca"), authority("raft-ca"));
+        SecretFiles.write(fresh.resolve("server.yaml"), configOf(node, example));
+        Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    /** Copies the files that all nodes share: trusted certificates, and the authorities that issue new ones. */
+    static void copyShared(Path from, Path to) throws IOException {
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                // What begins with a dot belongs to the model's own certificate, once it has been renewed.
+                if (!file.getFileName().toString().matches("(server|raft)\\.(pem|key)|\\..*")) {
+                    SecretFiles.write(to.resolve(file.getFileName()), Files.readString(file));
+                }
+            }
+        }
+    }
+
+    private static String clusterId(String example) {
+        Matcher cluster = CLUSTER.matcher(example);
+        if (!cluster.find()) {
+            throw new IllegalStateException("the configuration has changed since it was looked at");
+        }
+        return cluster.group(1);
+    }
+
+    /** One whose key is kept here: {@code ca} or {@code raft-ca}. */
+    CertificateAuthority authority(String name) throws IOException {
+        return Issuers.authority(layout.tls(), name);
+    }
+}

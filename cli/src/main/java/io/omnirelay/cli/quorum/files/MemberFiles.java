@@ -1,0 +1,132 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.JoinAttempt;
+import io.meshkit.client.JoinTicket;
+import io.meshkit.client.JoinedIdentity;
+import io.meshkit.v1.JoinResponse;
+import io.meshkit.v1.MemberAdmission;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryNotEmptyException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The files of a joining member on its host: laid out as those of a new quorum, for one node. They are created in a
+ * temporary directory, which is renamed at the end, so that they appear all at once. The data of the join request is
+ * saved first, so that a repeated request after a crash gets the same certificate.
+ */
+public final class MemberFiles {
+    private static final String ATTEMPT = "attempt";
+    private static final Pattern LISTEN =
+            Pattern.compile("(?m)^listen: \\{host: (?:\"([^\"]+)\"|([^,\"]+)), https-port: (\\d+)");
+
+    private final Layout layout;
+    private final Layout making;
+    private final String node;
+    private final boolean isThere;
+
+    public MemberFiles(Layout layout, String node) {
+        Path directory = layout.directory();
+        this.layout = layout;
+        // As in QuorumFiles: one that exists may be a link, a mount point, or all that this user may write to.
+        this.isThere = Files.isDirectory(directory);
+        this.making = new Layout(
+                isThere
+                        ? directory.resolve(".joining")
+                        : directory.resolveSibling("." + directory.getFileName() + ".joining"));
+        this.node = node;
+    }
+
+    private Path attemptFile(Layout where) {
+        return where.directory().resolve(ATTEMPT);
+    }
+
+    /** Whether all files exist already; removes what is left of creating them. */
+    public boolean finish() throws IOException {
+        if (!Files.exists(layout.config(node))) {
+            return false;
+        }
+        Files.deleteIfExists(attemptFile(layout));
+        return true;
+    }
+
+    /** Where the node of the existing files listens. */
+    public NodeSpec spec() throws IOException {
+        Matcher listen = LISTEN.matcher(Files.readString(layout.config(node)));
+        if (!listen.find()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    layout.config(node) + " was not made by this command",
+                    "Name another directory with --data.");
+        }
+        String host = listen.group(1) == null ? listen.group(2) : listen.group(1);
+        return new NodeSpec(node, host, Integer.parseInt(listen.group(3)));
+    }
+
+    /** The data of the join request: the saved one, if it was for this token and node. */
+    public JoinAttempt attempt(JoinTicket ticket) throws IOException {
+        String head = ticket.id() + " " + node + "\n";
+        Path file = attemptFile(making);
+        if (Files.exists(file)) {
+            String known = Files.readString(file);
+            if (known.startsWith(head)) {
+                return JoinAttempt.ofText(known.substring(head.length()));
+            }
+        }
+        JoinAttempt fresh = JoinAttempt.fresh();
+        SecretFiles.createDirectories(making.directory());
+        SecretFiles.write(file, head + fresh.toText());
+        return fresh;
+    }
+
+    /** Called when the registry has refused for good: nothing was created with the request. */
+    public void giveUp() throws IOException {
+        Files.deleteIfExists(attemptFile(making));
+        try {
+            Files.deleteIfExists(making.directory());
+        } catch (DirectoryNotEmptyException e) {
+            // The next attempt overwrites what is left of an earlier one.
+            return;
+        }
+    }
+
+    public void write(JoinedIdentity identity, NodeSpec spec) throws IOException {
+        JoinResponse answer = identity.answer();
+        MemberAdmission admission = answer.getAdmission();
+        Path tls = making.node(node).resolve("tls");
+        write(making.tls("ca.pem"), answer.getServerTrust());
+        write(making.tls("raft-ca.pem"), admission.getMemberTrust());
+        write(tls.resolve("client-ca.pem"), admission.getClientTrust());
+        write(tls.resolve("member.key"), Pem.encode(identity.keys().getPrivate()));
+        write(tls.resolve("member.pem"), answer.getCertificateChain());
+        SecretFiles.createDirectories(Layout.directoryOf(making.console(node)));
+        List<String> members = new ArrayList<>();
+        admission.getMembersList().forEach(member -> members.add(NodeYaml.member(member)));
+        members.add(NodeYaml.member(spec));
+        write(
+                making.config(node),
+                new NodeYaml(answer.getQuorumId(), admission.getQuorumName(), spec, members).ofJoiner());
+        if (isThere) {
+            QuorumFiles.moveInto(
+                    making.directory(), layout.directory(), List.of(layout.node(node), attemptFile(layout)));
+            Files.delete(making.directory());
+        } else {
+            Files.move(making.directory(), layout.directory(), StandardCopyOption.ATOMIC_MOVE);
+        }
+        finish();
+    }
+
+    private static void write(Path file, String text) throws IOException {
+        SecretFiles.createDirectories(Layout.directoryOf(file));
+        SecretFiles.write(file, text);
+    }
+}

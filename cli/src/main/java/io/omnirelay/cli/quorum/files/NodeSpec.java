@@ -1,0 +1,46 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.client.Endpoint;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/** One node of a quorum on this machine: its number and the base port determine its ports. */
+public record NodeSpec(String node, String host, int httpsPort) {
+    public static final int PORTS_PER_NODE = 4;
+    private static final int STEP = 10;
+    private static final String LOOPBACK = "127.0.0.1";
+
+    int grpcPort() {
+        return httpsPort + 1;
+    }
+
+    int raftPort() {
+        return httpsPort + 2;
+    }
+
+    int nodePort() {
+        return httpsPort + 3;
+    }
+
+    /** node-1 … node-N. */
+    public static List<NodeSpec> plan(int nodes, int basePort) {
+        return IntStream.range(0, nodes)
+                .mapToObj(i -> new NodeSpec("node-" + (i + 1), LOOPBACK, basePort + STEP * i))
+                .toList();
+    }
+
+    /** node-1 … node-N, each on its own host, all with the same ports. */
+    public static List<NodeSpec> onHosts(List<String> hosts, int basePort) {
+        return IntStream.range(0, hosts.size())
+                .mapToObj(i -> new NodeSpec("node-" + (i + 1), hosts.get(i), basePort))
+                .toList();
+    }
+
+    public static NodeSpec of(Endpoint endpoint) {
+        return new NodeSpec(endpoint.node(), endpoint.host(), endpoint.httpsPort());
+    }
+
+    public Endpoint endpoint() {
+        return new Endpoint(node, host, httpsPort, grpcPort());
+    }
+}

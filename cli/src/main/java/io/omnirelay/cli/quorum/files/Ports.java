@@ -1,0 +1,97 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks before a start whether its ports are free. */
+public final class Ports {
+    /** A local failure, for which the registry has no error code: exit code 1. */
+    public static final String IN_USE = "PORT_IN_USE";
+
+    private static final int PORT_MAX = 65_535;
+    private static final int CONNECT_MS = 100;
+
+    private Ports() {}
+
+    /**
+     * Binds each port for a moment: TCP for all, and UDP where HTTP/3 will listen.
+     *
+     * @throws RegistryException PORT_IN_USE (a local failure, exit code 1) naming the ports
+     */
+    public static void checkFree(List<NodeSpec> nodes) {
+        List<String> taken = new ArrayList<>();
+        for (NodeSpec node : nodes) {
+            taken(node).forEach(port -> taken.add(port + " (" + node.node() + ")"));
+        }
+        if (!taken.isEmpty()) {
+            throw new RegistryException(ErrorDetail.newBuilder()
+                    .setCode(IN_USE)
+                    .setMessage("port " + String.join(", port ", taken) + " in use by another program")
+                    .setHint("End it, or make a quorum on other ports: omnirelay quorum up --base-port N --data DIR.")
+                    .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                    .build());
+        }
+    }
+
+    /** The ports of a node that another program uses. */
+    public static List<Integer> taken(NodeSpec node) {
+        List<Integer> taken = new ArrayList<>();
+        for (int port = node.httpsPort(); port < node.httpsPort() + NodeSpec.PORTS_PER_NODE; port++) {
+            if (port > PORT_MAX) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST, "there is no port " + port, "Choose a lower --base-port.");
+            }
+            if (!isFree(node.host(), port, port == node.httpsPort())) {
+                taken.add(port);
+            }
+        }
+        return taken;
+    }
+
+    /** Whether a node with that address can run on this machine. */
+    public static boolean isHere(String host) {
+        try {
+            InetAddress address = InetAddress.getByName(host);
+            return address.isAnyLocalAddress()
+                    || address.isLoopbackAddress()
+                    || NetworkInterface.getByInetAddress(address) != null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Whether the port that a node opens last takes connections. */
+    public static boolean isOpen(NodeSpec node) {
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(node.host(), node.grpcPort()), CONNECT_MS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static boolean isFree(String host, int port, boolean udpToo) {
+        try (ServerSocket tcp = new ServerSocket()) {
+            InetSocketAddress address = new InetSocketAddress(InetAddress.getByName(host), port);
+            // As servers do: lingering connections of a predecessor do not count.
+            tcp.setReuseAddress(true);
+            tcp.bind(address);
+            if (udpToo) {
+                new DatagramSocket(address).close();
+            }
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}

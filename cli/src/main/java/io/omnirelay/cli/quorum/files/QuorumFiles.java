@@ -1,0 +1,253 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.QuorumAuthority;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.UUID;
+import java.util.stream.Stream;
+
+/**
+ * Creates the files of a new quorum: its identity, its four authorities, its nodes' certificates and configuration, and
+ * one administrator. They appear all at once, or not at all.
+ */
+public final class QuorumFiles {
+    static final Duration CA_VALIDITY = Duration.ofDays(3650);
+    /** Of certificates; members renew theirs before. */
+    static final Duration VALIDITY = Duration.ofDays(825);
+
+    private static final int TOKEN_BYTES = 32;
+
+    private final Layout layout;
+    private final String clusterId;
+    private final String quorumName;
+    private final List<NodeSpec> nodes;
+    private final List<String> sharedHosts;
+
+    private QuorumFiles(
+            Layout layout, String clusterId, String quorumName, List<NodeSpec> nodes, List<String> sharedHosts) {
+        this.layout = layout;
+        this.clusterId = clusterId;
+        this.quorumName = quorumName;
+        this.nodes = nodes;
+        this.sharedHosts = sharedHosts;
+    }
+
+    /** Whether the files of a quorum exist. */
+    public static boolean exist(Layout layout) {
+        return Files.exists(layout.clientYaml()) && Files.exists(layout.accessYaml());
+    }
+
+    /**
+     * Refuses a directory with other contents. What a file system keeps in its root, and hidden files, are left alone.
+     *
+     * @throws RegistryException PRECONDITION_FAILED if it is not empty
+     */
+    public static void checkUsable(Layout layout) throws IOException {
+        Path directory = layout.directory();
+        if (!Files.exists(directory)) {
+            return;
+        }
+        boolean foreign = !Files.isDirectory(directory);
+        if (!foreign) {
+            try (Stream<Path> files = Files.list(directory)) {
+                foreign = files.map(file -> file.getFileName().toString())
+                        .anyMatch(name -> !name.equals("lost+found") && !name.startsWith("."));
+            }
+        }
+        if (foreign) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    directory + " holds something that is no quorum",
+                    "Name an empty or new directory with --data.");
+        }
+    }
+
+    /**
+     * Creates all files.
+     *
+     * @return the administrator's bearer token
+     */
+    public static String create(Layout layout, List<NodeSpec> nodes) throws IOException {
+        return create(layout, nodes, List.of());
+    }
+
+    /** @param sharedHosts names that lead to any of the nodes */
+    public static String create(Layout layout, List<NodeSpec> nodes, List<String> sharedHosts) throws IOException {
+        return create(layout, "local", nodes, sharedHosts);
+    }
+
+    public static String create(Layout layout, String quorumName, List<NodeSpec> nodes, List<String> sharedHosts)
+            throws IOException {
+        Path directory = layout.directory();
+        // An existing empty directory is kept: it may be a link, a mount point, or all that this user may write to.
+        boolean isThere = Files.isDirectory(directory);
+        String name = ".new-" + ProcessHandle.current().pid();
+        if (!isThere) {
+            SecretFiles.createDirectories(Layout.directoryOf(directory));
+        }
+        Path fresh = isThere ? directory.resolve(name) : directory.resolveSibling("." + directory.getFileName() + name);
+        QuorumFiles files =
+                new QuorumFiles(new Layout(fresh), UUID.randomUUID().toString(), quorumName, nodes, sharedHosts);
+        try {
+            String token = files.writeAll();
+            if (isThere) {
+                // Of a former quorum, whose other files were deleted.
+                Files.deleteIfExists(layout.made());
+                moveInto(fresh, directory, List.of(layout.accessYaml(), layout.clientYaml()));
+            } else {
+                Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
+            }
+            return token;
+        } finally {
+            delete(fresh);
+        }
+    }
+
+    /**
+     * Moves files into a directory that exists.
+     *
+     * @param last those by which it is seen that all are there, in this order
+     */
+    static void moveInto(Path fresh, Path directory, List<Path> last) throws IOException {
+        try (Stream<Path> files = Files.list(fresh)) {
+            List<Path> targets = files.map(file -> directory.resolve(file.getFileName()))
+                    .sorted(Comparator.comparing(last::indexOf))
+                    .toList();
+            for (Path target : targets) {
+                Files.move(fresh.resolve(target.getFileName()), target, StandardCopyOption.ATOMIC_MOVE);
+            }
+        }
+    }
+
+    public static void delete(Path tree) throws IOException {
+        if (!Files.exists(tree)) {
+            return;
+        }
+        try (Stream<Path> files = Files.walk(tree)) {
+            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                Files.delete(file);
+            }
+        }
+    }
+
+    private String writeAll() throws IOException {
+        CertificateAuthority clientCa = QuorumAuthority.CLIENTS.create(clusterId, CA_VALIDITY);
+        CertificateAuthority raftCa = QuorumAuthority.FIRST_MEMBERS.create(clusterId, CA_VALIDITY);
+        Issuers issuers = Issuers.create(clusterId);
+        CertificateAuthority memberCa = issuers.members();
+        // Clients trust joined members as servers, and members trust each other; nobody trusts them as clients.
+        write(
+                layout.tls("ca.pem"),
+                clientCa.root().certificatePem() + memberCa.root().certificatePem());
+        write(layout.tls("ca.key"), clientCa.root().privateKeyPem());
+        write(
+                layout.tls("raft-ca.pem"),
+                raftCa.root().certificatePem() + memberCa.root().certificatePem());
+        write(layout.tls("raft-ca.key"), raftCa.root().privateKeyPem());
+        issuers.keep(layout);
+        for (NodeSpec node : nodes) {
+            writeNode(node, clientCa, raftCa);
+            issuers.give(layout.node(node.node()).resolve("tls"), clientCa);
+        }
+        return writeAdmin(clientCa);
+    }
+
+    private void writeNode(NodeSpec node, CertificateAuthority clientCa, CertificateAuthority raftCa)
+            throws IOException {
+        certify(layout.node(node.node()).resolve("tls"), node, sharedHosts, clusterId, clientCa, raftCa);
+        SecretFiles.createDirectories(Layout.directoryOf(layout.console(node.node())));
+        write(
+                layout.config(node.node()),
+                new NodeYaml(
+                                clusterId,
+                                quorumName,
+                                node,
+                                nodes.stream().map(NodeYaml::member).toList())
+                        .ofFounder());
+    }
+
+    /** Writes the node's certificates for its client port and for Raft, with new keys. */
+    static void certify(
+            Path tls,
+            NodeSpec node,
+            List<String> sharedHosts,
+            String clusterId,
+            CertificateAuthority clientCa,
+            CertificateAuthority raftCa)
+            throws IOException {
+        String spiffeId = "spiffe://" + clusterId + "/node/" + node.node();
+        List<String> hosts = List.of(node.host());
+        List<String> names = Stream.concat(hosts.stream(), sharedHosts.stream()).toList();
+        Credential server = clientCa.issue(CertificateRequest.forServer(node.node(), names, spiffeId, VALIDITY));
+        Credential raft = raftCa.issue(CertificateRequest.forNode(node.node(), hosts, spiffeId, VALIDITY));
+        write(tls.resolve("server.pem"), server.certificatePem());
+        write(tls.resolve("server.key"), server.privateKeyPem());
+        write(tls.resolve("raft.pem"), raft.certificatePem());
+        write(tls.resolve("raft.key"), raft.privateKeyPem());
+    }
+
+    /** The SPIFFE id of a quorum's first administrator. */
+    public static String administrator(String clusterId) {
+        return "spiffe://" + clusterId + "/operator/admin";
+    }
+
+    /** The access file that names the first administrator by its certificate. */
+    static String accessFile(String clusterId) {
+        return "# Who may do what. A token is kept only as the SHA-256 of its text.\nprincipals:\n"
+                + "  - name: admin\n    scopes: [mesh.admin]\n    spiffe: \"" + administrator(clusterId) + "\"\n";
+    }
+
+    private String writeAdmin(CertificateAuthority clientCa) throws IOException {
+        String spiffeId = administrator(clusterId);
+        Credential admin = clientCa.issue(CertificateRequest.forClient("admin", spiffeId, VALIDITY));
+        write(layout.tls("admin.pem"), admin.certificatePem());
+        write(layout.tls("admin.key"), admin.privateKeyPem());
+        byte[] random = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(random);
+        String token = "mkr_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        write(layout.adminToken(), token + "\n");
+        write(layout.accessYaml(), accessFile(clusterId) + "    token-sha256: " + sha256(token) + "\n");
+        ClientContext context = new ClientContext(
+                quorumName,
+                clusterId,
+                nodes.stream().map(NodeSpec::endpoint).toList(),
+                layout.tls("ca.pem"),
+                layout.tls("admin.pem"),
+                layout.tls("admin.key"),
+                layout.adminToken());
+        write(layout.clientYaml(), context.toYaml(layout.directory()));
+        return token;
+    }
+
+    private static String sha256(String text) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java runtime has SHA-256", e);
+        }
+    }
+
+    static void write(Path file, String text) throws IOException {
+        SecretFiles.createDirectories(Layout.directoryOf(file));
+        SecretFiles.write(file, text);
+    }
+}

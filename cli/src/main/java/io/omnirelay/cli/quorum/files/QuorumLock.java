@@ -1,0 +1,37 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.file.StandardOpenOption;
+
+/** Held while a command starts or restarts the nodes of a directory, so that no other does. */
+public final class QuorumLock implements AutoCloseable {
+    private final FileChannel channel;
+
+    private QuorumLock(FileChannel channel) {
+        this.channel = channel;
+    }
+
+    /** @throws RegistryException PRECONDITION_FAILED if another command holds it */
+    public static QuorumLock take(Layout layout) throws IOException {
+        FileChannel channel = FileChannel.open(layout.lock(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        FileLock lock = channel.tryLock();
+        if (lock == null) {
+            channel.close();
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "another command starts or restarts nodes in " + layout.directory(),
+                    "Wait for it to end.");
+        }
+        return new QuorumLock(channel);
+    }
+
+    /** Gives the lock back, too. */
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

@@ -1,0 +1,219 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.client.ClientContext;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files of a recovered quorum. They are prepared in a directory of their own, and then take the place of the lost
+ * quorum's, which are moved aside and not deleted.
+ */
+public final class RecoveredFiles {
+    private static final Pattern MEMBERS = Pattern.compile("(?m)^members:\n(?:  - .*\n)++");
+
+    private final Layout layout;
+    private final Layout staged;
+    private final ClientContext context;
+    private final List<NodeSpec> nodes;
+
+    /** Nodes' directories whose settings and keys are carried over, in order of preference. */
+    private final List<Path> models = new ArrayList<>();
+
+    private final List<String> warnings = new ArrayList<>();
+
+    /**
+     * @param context  the client.yaml of the recovered quorum
+     * @param survivor the data directory that is recovered from; null with a backup
+     */
+    public RecoveredFiles(Layout layout, Layout staged, ClientContext context, @Nullable Path survivor)
+            throws IOException {
+        this.layout = layout;
+        this.staged = staged;
+        this.context = context;
+        this.nodes = context.endpoints().stream().map(NodeSpec::of).toList();
+        if (survivor != null) {
+            models.add(Layout.directoryOf(survivor));
+        }
+        new NodeMarks(layout).nodes().stream().map(layout::node).forEach(models::add);
+    }
+
+    /** What could not be carried over. */
+    public List<String> warnings() {
+        return warnings;
+    }
+
+    public Path data(String node) {
+        return Layout.directoryOf(staged.identity(node));
+    }
+
+    /**
+     * Prepares everything but the data directories.
+     *
+     * @return when the new members' certificates begin
+     */
+    public Instant prepare(List<String> sharedHosts) throws IOException {
+        CertificateAuthority clientCa = Issuers.authority(layout.tls(), "ca");
+        CertificateAuthority raftCa = Issuers.authority(layout.tls(), "raft-ca");
+        Issuers issuers = issuers();
+        List<String> names = sharedHosts.isEmpty() ? formerSharedHosts() : sharedHosts;
+        for (NodeSpec node : nodes) {
+            Path tls = staged.node(node.node()).resolve("tls");
+            issuers.give(tls, clientCa);
+            Optional<Path> model = models(node)
+                    .filter(each -> Issuers.areIn(each.resolve("tls")))
+                    .findFirst();
+            if (model.isPresent()) {
+                LostFiles.copyShared(model.get().resolve("tls"), tls);
+            }
+            QuorumFiles.certify(tls, node, names, context.clusterId(), clientCa, raftCa);
+            QuorumFiles.write(staged.config(node.node()), config(node));
+        }
+        if (!Files.exists(layout.accessYaml())) {
+            QuorumFiles.write(staged.accessYaml(), QuorumFiles.accessFile(context.clusterId()));
+        }
+        if (!Files.exists(layout.clientYaml())
+                || !ClientContext.load(layout.clientYaml()).equals(context)) {
+            QuorumFiles.write(staged.clientYaml(), context.toYaml(layout.directory()));
+        }
+        // An empty data directory now means that a node has lost its data.
+        QuorumFiles.write(staged.made(), "");
+        return certificate(staged.node(nodes.getFirst().node()).resolve("tls/raft.pem"))
+                .getNotBefore()
+                .toInstant();
+    }
+
+    private Stream<Path> models(NodeSpec node) {
+        return Stream.concat(Stream.of(layout.node(node.node())), models.stream());
+    }
+
+    private Issuers issuers() throws IOException {
+        Optional<Path> kept = Stream.concat(Stream.of(layout.directory()), models.stream())
+                .map(directory -> directory.resolve("tls"))
+                .filter(Issuers::areIn)
+                .findFirst();
+        Issuers issuers = kept.isPresent() ? Issuers.load(kept.get()) : Issuers.create(context.clusterId());
+        if (!Issuers.areIn(layout.tls())) {
+            issuers.keep(staged);
+        }
+        if (kept.isEmpty()) {
+            for (String trust : List.of("ca.pem", "raft-ca.pem")) {
+                QuorumFiles.write(
+                        staged.tls(trust),
+                        Files.readString(layout.tls(trust))
+                                + issuers.members().root().certificatePem());
+            }
+            warnings.add("Neither " + layout.tls() + " nor a node's directory has issuer.key and member-issuer.key, so"
+                    + " the CAs for workloads and members are new. Workloads must join again, and all clients need the"
+                    + " new tls/ca.pem before the members renew their certificates.");
+        }
+        return issuers;
+    }
+
+    /** The names in a former certificate that are not those of a node. */
+    private List<String> formerSharedHosts() throws IOException {
+        for (Path model : models) {
+            Path file = model.resolve("tls/server.pem");
+            if (Files.exists(file) && Files.exists(model.resolve("server.yaml"))) {
+                String config = Files.readString(model.resolve("server.yaml"));
+                return PeerIdentity.of(certificate(file)).hosts().stream()
+                        .filter(host -> !config.contains("host: " + host + ","))
+                        .toList();
+            }
+        }
+        return List.of();
+    }
+
+    public static X509Certificate certificate(Path file) throws IOException {
+        try {
+            return Pem.certificate(Files.readString(file));
+        } catch (CertificateException e) {
+            throw new IOException(file + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** The former configuration with the new members, or a new one if it no longer has the generated form. */
+    private String config(NodeSpec node) throws IOException {
+        List<String> members = nodes.stream().map(NodeYaml::member).toList();
+        String config = new NodeYaml(context.clusterId(), context.name(), node, members).ofFounder();
+        for (Path file : models(node)
+                .map(model -> model.resolve("server.yaml"))
+                .filter(Files::exists)
+                .toList()) {
+            String model = Files.readString(file).replace("\r\n", "\n");
+            Matcher former = MEMBERS.matcher(model);
+            if (LostFiles.isModel(model) && model.contains("tls/raft.pem") && former.find()) {
+                String list =
+                        members.stream().map(member -> "  - " + member + "\n").collect(Collectors.joining());
+                config = LostFiles.configOf(node, former.replaceFirst(Matcher.quoteReplacement("members:\n" + list)));
+                break;
+            }
+            String warning = "The settings in " + file + " are not carried over, because its form has changed.";
+            if (!warnings.contains(warning)) {
+                warnings.add(warning);
+            }
+        }
+        return config.replaceFirst("initial-state: \\w+", "initial-state: existing");
+    }
+
+    /** Replaces the former files. If that fails, they are moved back. */
+    public void install(Path aside) throws IOException {
+        List<Path> former = new ArrayList<>();
+        List<Path> fresh = new ArrayList<>();
+        for (String node : new NodeMarks(layout).nodes()) {
+            boolean stays = nodes.stream().anyMatch(each -> each.node().equals(node));
+            former.add(stays ? layout.removed(node) : layout.node(node));
+        }
+        try (Stream<Path> files = Files.walk(staged.directory(), 2)) {
+            // A node keeps its logs and whatever else its directory holds.
+            files.filter(file -> Files.isRegularFile(file)
+                            || staged.directory().relativize(file).getNameCount() == 2)
+                    .sorted()
+                    .forEach(fresh::add);
+        }
+        fresh.forEach(
+                file -> former.add(layout.directory().resolve(staged.directory().relativize(file))));
+        Deque<Map.Entry<Path, Path>> moved = new ArrayDeque<>();
+        try {
+            for (Path file : former) {
+                move(file, aside.resolve(layout.directory().relativize(file)), moved);
+            }
+            for (Path file : fresh) {
+                move(file, layout.directory().resolve(staged.directory().relativize(file)), moved);
+            }
+        } catch (IOException e) {
+            for (Map.Entry<Path, Path> move : moved) {
+                Files.move(move.getValue(), move.getKey(), StandardCopyOption.ATOMIC_MOVE);
+            }
+            throw e;
+        }
+    }
+
+    private static void move(Path from, Path to, Deque<Map.Entry<Path, Path>> moved) throws IOException {
+        if (Files.exists(from, LinkOption.NOFOLLOW_LINKS)) {
+            SecretFiles.createDirectories(Layout.directoryOf(to));
+            Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+            moved.push(Map.entry(from, to));
+        }
+    }
+}

@@ -1,0 +1,107 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.RecoveryTask;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.snapshot.BackupFolder;
+import io.omnirelay.cli.snapshot.PointChoice;
+import io.omnirelay.cli.snapshot.RecoveryInput;
+import io.omnirelay.cli.snapshot.RestorePoint;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a quorum is recovered from.
+ *
+ * @param task     names the source, and has the counters of a backup
+ * @param survivor a member's data directory; null if the source is a backup
+ * @param warnings full sentences
+ */
+public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<String> warnings) {
+    private static final Pattern TOKEN_HASH = Pattern.compile("token-sha256: *[\"']?([0-9a-fA-F]{64})");
+
+    /**
+     * @param history of a directory of backups; null: the newest
+     * @param scratch a directory for what is read from a backup
+     */
+    public static RecoverySource of(
+            Path from, @Nullable String history, Layout layout, String clusterId, Path scratch, Streams streams)
+            throws IOException {
+        Path survivor = Stream.of(from, from.resolve("data"))
+                .filter(directory -> Files.exists(directory.resolve("identity")))
+                .map(directory -> directory.toAbsolutePath().normalize())
+                .findFirst()
+                .orElse(null);
+        RecoveryTask.Builder task = RecoveryTask.newBuilder().setClusterId(clusterId);
+        List<String> warnings = new ArrayList<>(otherData(layout, survivor));
+        if (survivor != null) {
+            return new RecoverySource(task.setSurvivor(survivor.toString()).build(), survivor, warnings);
+        }
+        if (Files.isDirectory(from) && BackupFolder.in(from).isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    from + " is neither a member's data directory nor a directory of backups",
+                    "Name one of them with --from, for example: " + layout.directory() + "/node-1/data");
+        }
+        try (BackupFolder folder = BackupFolder.open(from, streams.in())) {
+            RestorePoint point = new PointChoice(
+                            folder, history, clusterId, note -> streams.err().println(Visible.line(note)))
+                    .newest();
+            if (!point.clusterId().equals(clusterId)) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "the backup is of cluster " + point.clusterId() + ", but " + layout.directory() + " is of "
+                                + clusterId,
+                        "Name that cluster's directory with --data, or use: omnirelay mesh snapshot restore.");
+            }
+            point.check();
+            Path parts = scratch.resolve("backup");
+            long lost = RecoveryInput.write(point, accessFileHashes(layout), parts);
+            if (lost > 0) {
+                warnings.add("The backup has no hash for " + lost + " of its tokens. They must be issued again.");
+            }
+            long auditAfter =
+                    point.history().auditFiles(point.file()).getFirst().header().getHistoryAfter();
+            if (auditAfter > 0) {
+                warnings.add("The backups hold no audit entries up to revision " + auditAfter
+                        + ", so the audit history starts after it.");
+            }
+            task.setBackupParts(parts.toString())
+                    .getBeginBuilder()
+                    .setCounters(point.file().header().getCounters());
+        }
+        return new RecoverySource(task.build(), null, warnings);
+    }
+
+    private static List<String> accessFileHashes(Layout layout) throws IOException {
+        String access = Files.exists(layout.accessYaml()) ? Files.readString(layout.accessYaml()) : "";
+        return TOKEN_HASH
+                .matcher(access)
+                .results()
+                .map(hash -> hash.group(1).toLowerCase(Locale.ROOT))
+                .toList();
+    }
+
+    private static List<String> otherData(Layout layout, @Nullable Path survivor) throws IOException {
+        NodeMarks marks = new NodeMarks(layout);
+        List<String> others = marks.nodes().stream()
+                .filter(node -> marks.hasData(node) && !marks.isRemoved(node))
+                .filter(node -> survivor == null
+                        || !ContextResolver.isSame(layout.identity(node), survivor.resolve("identity")))
+                .toList();
+        return others.isEmpty()
+                ? List.of()
+                : List.of("There are also data of " + String.join(", ", others) + ", which may be newer; compare with"
+                        + " --dry-run. If a majority has its data, omnirelay quorum up starts it and loses nothing.");
+    }
+}

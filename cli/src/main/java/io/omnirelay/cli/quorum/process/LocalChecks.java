@@ -1,0 +1,242 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.meshkit.client.Endpoint;
+import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.doctor.CertificateFiles;
+import io.omnirelay.cli.doctor.Check;
+import io.omnirelay.cli.doctor.DiskProbe;
+import io.omnirelay.cli.doctor.Finding;
+import io.omnirelay.cli.doctor.MachineChecks;
+import io.omnirelay.cli.doctor.MachineProbe;
+import io.omnirelay.cli.doctor.Settings;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.NodeMarks;
+import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.Ports;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** What this machine tells about the nodes whose files are in a quorum's directory, whether they run or not. */
+public final class LocalChecks {
+    private static final long FREE_BYTES_DEFAULT = 512L << 20;
+    private static final long ELECTION_TIMEOUT_DEFAULT = 1_000;
+
+    private static final List<Check> OF_THE_HOST = List.of(
+            Check.FILE_SYSTEM,
+            Check.DISK_FILES,
+            Check.DISK_SPEED,
+            Check.MEMORY,
+            Check.SWAP,
+            Check.OPEN_FILES,
+            Check.SETTINGS);
+
+    private final Layout layout;
+    private final Map<String, String> environment;
+    private final List<Finding> findings = new ArrayList<>();
+    private List<String> here = List.of();
+
+    /** One node of this machine. @param settings empty if they are not valid */
+    private record Local(String node, @Nullable ProcessHandle process, Map<String, String> settings) {
+        long number(String key, long otherwise) {
+            return Settings.number(settings, key, otherwise);
+        }
+    }
+
+    public LocalChecks(Layout layout, Map<String, String> environment) {
+        this.layout = layout;
+        this.environment = environment;
+    }
+
+    /** @param hosts of the members, as far as they are known */
+    public List<Finding> look(List<Endpoint> hosts) throws IOException {
+        NodeMarks marks = new NodeMarks(layout);
+        here = marks.nodes().stream()
+                .filter(node -> !marks.isRemoved(node))
+                .filter(node -> hosts.stream()
+                        .filter(endpoint -> endpoint.node().equals(node))
+                        .allMatch(endpoint -> Ports.isHere(endpoint.host())))
+                .toList();
+        hosts.stream()
+                .map(Endpoint::node)
+                .filter(node -> !here.contains(node))
+                .forEach(node -> OF_THE_HOST.forEach(
+                        check -> findings.add(check.unknown(node, "only its host can tell: type the same there"))));
+        if (here.isEmpty() && !hosts.isEmpty()) {
+            // This machine has no part in the quorum.
+            return findings;
+        }
+        List<Local> nodes = here.parallelStream().map(this::read).toList();
+        long wanted = 0;
+        for (Local node : nodes) {
+            wanted += MachineChecks.wanted(heap(node), node.settings());
+            look(node);
+        }
+        findings.addAll(MachineProbe.machine(wanted));
+        disks(nodes);
+        return findings;
+    }
+
+    /** Those that were looked at. */
+    public List<String> nodes() {
+        return here;
+    }
+
+    private void look(Local node) {
+        if (node.settings().isEmpty()) {
+            return;
+        }
+        // What quorum up starts gets its initial state from that command.
+        boolean settled = node.process() != null
+                && new NodeMarks(layout).hasData(node.node())
+                && NodeProcess.arguments(node.process()).stream()
+                        .noneMatch(argument -> argument.startsWith("node.initial-state="));
+        findings.addAll(Settings.check(node.node(), node.settings(), settled));
+        if (node.process() != null) {
+            findings.addAll(MachineProbe.process(node.node(), node.process().pid(), node.settings()));
+            return;
+        }
+        certificate(node, "clients", "tls.client.certificate");
+        certificate(node, "members", "tls.raft.certificate");
+        NodeSpec spec = new NodeSpec(node.node(), node.settings().getOrDefault("listen.host", "127.0.0.1"), (int)
+                node.number("listen.https-port", 9440));
+        List<Integer> taken = Ports.taken(spec);
+        findings.add(
+                taken.isEmpty()
+                        ? Check.PORTS.well(node.node(), "free for its start")
+                        : Check.PORTS
+                                .warning(
+                                        node.node(),
+                                        "another program has port "
+                                                + taken.stream()
+                                                        .map(String::valueOf)
+                                                        .collect(Collectors.joining(", port ")),
+                                        "end that program; this shows which it is")
+                                .with("ss -tulpn"));
+    }
+
+    /** A running node tells of its certificates itself. */
+    private void certificate(Local node, String endpoint, String setting) {
+        Path file = layout.node(node.node()).resolve(node.settings().getOrDefault(setting, ""));
+        findings.addAll(CertificateFiles.own(
+                node.node(),
+                "its certificate for " + endpoint,
+                file,
+                Files.exists(layout.tls("raft-ca.key"))
+                        ? "start the node: it gets another then"
+                        : "start the node before that, so that it can renew it, or replace the file",
+                ""));
+    }
+
+    /** Once for each disk, however many nodes have their data on it. */
+    private void disks(List<Local> nodes) throws IOException {
+        if (nodes.isEmpty()) {
+            findings.addAll(new DiskProbe(
+                            layout.directory().toString(),
+                            layout.directory(),
+                            FREE_BYTES_DEFAULT,
+                            ELECTION_TIMEOUT_DEFAULT)
+                    .look());
+            return;
+        }
+        Map<FileStore, List<Local>> disks = new LinkedHashMap<>();
+        for (Local node : nodes) {
+            Path data = data(node);
+            disks.computeIfAbsent(
+                            Files.getFileStore(Files.isDirectory(data) ? data : layout.node(node.node())),
+                            disk -> new ArrayList<>())
+                    .add(node);
+        }
+        for (List<Local> sharing : disks.values()) {
+            findings.addAll(new DiskProbe(
+                            sharing.stream().map(Local::node).collect(Collectors.joining(", ")),
+                            data(sharing.get(0)),
+                            sharing.stream()
+                                    .mapToLong(node -> node.number("storage.free-bytes-min", FREE_BYTES_DEFAULT))
+                                    .sum(),
+                            sharing.stream()
+                                    .mapToLong(node ->
+                                            node.number("raft.election-timeout-min-ms", ELECTION_TIMEOUT_DEFAULT))
+                                    .min()
+                                    .getAsLong())
+                    .look());
+        }
+    }
+
+    private Path data(Local node) {
+        return layout.node(node.node()).resolve(node.settings().getOrDefault("node.data-dir", "data"));
+    }
+
+    private static long heap(Local node) {
+        List<String> flags = new ArrayList<>(NodeFlags.EVERYWHERE);
+        if (node.process() != null) {
+            flags.addAll(NodeProcess.arguments(node.process()));
+        }
+        return MachineProbe.heap(flags);
+    }
+
+    /** The settings that a running node was started with, or those that it would be started with. */
+    private Local read(String node) {
+        Optional<ProcessHandle> process = new NodeProcess(layout, node).find();
+        List<String> arguments =
+                new ArrayList<>(List.of("--config", layout.config(node).toString()));
+        Map<String, String> variables = new HashMap<>(environment);
+        process.ifPresent(running -> {
+            List<String> all = NodeProcess.arguments(running);
+            for (int i = all.indexOf(Installation.SERVER) + 1; i < all.size() - 1; i++) {
+                if (all.get(i).equals("--set")) {
+                    arguments.addAll(all.subList(i, i + 2));
+                }
+            }
+            variables.keySet().removeIf(name -> name.startsWith("OMNIRELAY_"));
+            variables.putAll(MachineProbe.environment(running.pid()));
+        });
+        arguments.add("--print-config");
+        return new Local(node, process.orElse(null), settings(node, arguments, variables));
+    }
+
+    private Map<String, String> settings(String node, List<String> arguments, Map<String, String> variables) {
+        try {
+            ProcessBuilder builder = new ProcessBuilder(Installation.ofProcess()
+                            .command(
+                                    Installation.SERVER,
+                                    arguments,
+                                    List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"),
+                                    "",
+                                    variables))
+                    .redirectErrorStream(true);
+            builder.environment().clear();
+            builder.environment().putAll(variables);
+            Process process = builder.start();
+            process.getOutputStream().close();
+            String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (process.waitFor() == 0) {
+                return Settings.parse(printed);
+            }
+            report(Check.SETTINGS.warning(
+                    node, printed.strip(), "correct " + layout.config(node) + ", or the variable that is named"));
+        } catch (IOException e) {
+            report(Check.SETTINGS.unknown(node, "its configuration could not be read: " + e.getMessage()));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return Map.of();
+    }
+
+    /** Nodes are read at the same time. */
+    private void report(Finding finding) {
+        synchronized (findings) {
+            findings.add(finding);
+        }
+    }
+}

@@ -1,0 +1,239 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Endpoint;
+import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.ops.members.QuorumView;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
+import io.omnirelay.cli.output.FileTrouble;
+import io.omnirelay.cli.quorum.files.EndedCertificates;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.LostFiles;
+import io.omnirelay.cli.quorum.files.NodeMarks;
+import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.Ports;
+import io.omnirelay.cli.quorum.process.StartupState.State;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** A node that {@code quorum up} starts, whose files are, or should be, in the quorum's directory. Not thread-safe. */
+public final class LocalNode {
+    /** The server's FatalHandler.REMOVED_STATUS. */
+    private static final int REMOVED_STATUS = 69;
+
+    private static final int KILLED_STATUS = 137;
+
+    private final String node;
+    private final @Nullable NodeSpec spec;
+    private final Layout layout;
+    private final NodeMarks marks;
+    private final NodeProcess process;
+    private @Nullable Process started;
+    private @Nullable StartupState failed;
+    private boolean tried;
+
+    /** @param spec where it listens, if client.yaml says so */
+    LocalNode(Layout layout, String node, @Nullable NodeSpec spec) {
+        this.node = node;
+        this.spec = spec;
+        this.layout = layout;
+        this.marks = new NodeMarks(layout);
+        this.process = new NodeProcess(layout, node);
+    }
+
+    /**
+     * The nodes that {@code quorum up} has to start: those that listen on this machine, and have or had files in the
+     * directory.
+     *
+     * @param endpoints of client.yaml
+     * @throws RegistryException if there is none
+     */
+    public static List<LocalNode> of(Layout layout, List<Endpoint> endpoints) throws IOException {
+        List<LocalNode> nodes = here(layout, endpoints);
+        if (nodes.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "no node of the quorum in " + layout.directory() + " is of this machine",
+                    "Start each on its host: its service, or omnirelay server run --config FILE.");
+        }
+        return nodes;
+    }
+
+    /** As {@link #of}; empty if there is none. */
+    public static List<LocalNode> here(Layout layout, List<Endpoint> endpoints) throws IOException {
+        List<LocalNode> nodes = new ArrayList<>();
+        for (String node : new NodeMarks(layout).nodes()) {
+            Optional<NodeSpec> spec = endpoints.stream()
+                    .filter(endpoint -> endpoint.node().equals(node))
+                    .findFirst()
+                    .map(NodeSpec::of);
+            if (spec.isEmpty() || Ports.isHere(spec.get().host())) {
+                nodes.add(new LocalNode(layout, node, spec.orElse(null)));
+            }
+        }
+        for (NodeSpec lost : new LostFiles(layout).find()) {
+            if (Ports.isHere(lost.host())) {
+                nodes.add(new LocalNode(layout, lost.node(), lost));
+            }
+        }
+        return nodes;
+    }
+
+    public String node() {
+        return node;
+    }
+
+    NodeProcess process() {
+        return process;
+    }
+
+    boolean wasStarted() {
+        return started != null;
+    }
+
+    /** Whether it was started just now, and does not listen yet. */
+    boolean isOpening() {
+        return started != null && started.isAlive() && spec != null && !Ports.isOpen(spec);
+    }
+
+    public boolean runs() {
+        return started == null ? process.find().isPresent() : started.isAlive();
+    }
+
+    /** Starts it once, unless it runs or is no member. An error becomes its {@link #fate}; other nodes go on. */
+    public void startIfMissing(QuorumView view, Installation installation, Map<String, String> environment)
+            throws IOException {
+        if (tried) {
+            return;
+        }
+        if (runs()) {
+            tried = true;
+            return;
+        }
+        if (isRemoved(view) || (!marks.hasFiles(node) && !view.hasMember(node))) {
+            return;
+        }
+        tried = true;
+        List<Integer> taken = spec == null ? List.of() : Ports.taken(spec);
+        if (!taken.isEmpty()) {
+            failed = new StartupState(
+                    node,
+                    State.PORTS_TAKEN,
+                    false,
+                    node + " was not started: port "
+                            + taken.stream().map(String::valueOf).collect(Collectors.joining(", port "))
+                            + " in use by another program");
+            return;
+        }
+        try {
+            if (spec != null && !marks.hasFiles(node)) {
+                new LostFiles(layout).make(spec);
+                marks.made(List.of(node), marks.nodes());
+            }
+            new EndedCertificates(layout).replace(node);
+            started = process.start(installation, environment);
+        } catch (IOException e) {
+            failed = new StartupState(node, State.ENDED, false, node + " could not be started: " + FileTrouble.of(e));
+        }
+    }
+
+    /**
+     * Stops a node that has done nothing yet in its first start. If it went on, nothing would record that it has
+     * served; and a node without that record may vote again after its data was lost.
+     */
+    void stopIfNotBegun(QuorumView view, Duration grace) throws IOException {
+        if (started == null
+                || marks.isMade(node)
+                || marks.hasData(node)
+                || fate(view).answers()) {
+            return;
+        }
+        if (started.isAlive()) {
+            process.stop(started.toHandle(), grace);
+            failed = new StartupState(
+                    node, State.NOT_BEGUN, false, said(node + " had not begun, and was stopped again"));
+        }
+    }
+
+    /** What a member reports now decides; while none answers, the last known state. */
+    private boolean isRemoved(QuorumView view) throws IOException {
+        if (view.removed().contains(node)) {
+            marks.removed(node);
+            return true;
+        }
+        if (view.hasMember(node)) {
+            marks.notRemoved(node);
+        }
+        return marks.isRemoved(node);
+    }
+
+    StartupState fate(QuorumView view) throws IOException {
+        // A removed node ends by itself; one that comes back is out of the quorum for a moment only.
+        if (!runs() && isRemoved(view)) {
+            return removed();
+        }
+        Optional<Seen> seen = view.find(node);
+        if (seen.filter(Seen::ready).isPresent()) {
+            return new StartupState(node, State.READY, true, "");
+        }
+        if (failed != null) {
+            return failed;
+        }
+        if (!tried) {
+            return notTried(view);
+        }
+        if (runs()) {
+            String trouble = seen.map(Seen::trouble).orElse("");
+            return new StartupState(
+                    node,
+                    State.COMING,
+                    seen.filter(one -> one.status() != null).isPresent(),
+                    trouble.isEmpty() ? said(node + " is not ready yet") : node + ": " + trouble);
+        }
+        if (started != null && started.exitValue() == REMOVED_STATUS) {
+            // The members' answers may be older.
+            marks.removed(node);
+            return removed();
+        }
+        return new StartupState(node, State.ENDED, false, said(node + ended()));
+    }
+
+    private StartupState removed() {
+        return new StartupState(node, State.REMOVED, false, "");
+    }
+
+    /** Either its files are gone, or it is wrongly marked as removed: only a serving quorum can tell. */
+    private StartupState notTried(QuorumView view) {
+        if (view.ready()) {
+            return view.hasMember(node)
+                    ? new StartupState(node, State.COMING, false, node + " was not started yet")
+                    : removed();
+        }
+        return new StartupState(
+                node,
+                State.ENDED,
+                false,
+                node + " has no files in " + layout.directory() + ": they are made again when the others serve");
+    }
+
+    private String ended() {
+        if (started == null) {
+            return " has ended";
+        }
+        int status = started.exitValue();
+        return " ended with exit code " + status
+                + (status == KILLED_STATUS ? " (killed, perhaps for want of memory)" : "");
+    }
+
+    private String said(String fate) {
+        List<String> words = process.lastWords();
+        return words.isEmpty() ? fate : fate + ":\n  " + String.join("\n  ", words);
+    }
+}

@@ -1,0 +1,116 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Endpoint;
+import io.meshkit.v1.QuorumMember;
+import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.ops.members.MemberPoll;
+import io.omnirelay.cli.ops.members.QuorumView;
+import io.omnirelay.cli.ops.members.RollingRestart;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.NodeMarks;
+import io.omnirelay.cli.quorum.process.StartupState.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** Restarts nodes that {@code quorum up} has started, with the software of this command. */
+public final class LocalRestart implements RollingRestart.Means {
+    /** A node ends by itself after less, even if calls do not end. */
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
+    private final Layout layout;
+    private final List<String> here;
+    private final List<Endpoint> endpoints;
+    private final MemberPoll poll;
+    private final Installation installation;
+    private final Streams streams;
+
+    /** Held from the end of one process to the start of the next. */
+    private final ReentrantLock down = new ReentrantLock();
+
+    private volatile boolean stopped;
+
+    /** @param here the nodes that {@link LocalNode#here} finds */
+    public LocalRestart(
+            Layout layout,
+            List<String> here,
+            List<Endpoint> endpoints,
+            MemberPoll poll,
+            Installation installation,
+            Streams streams) {
+        this.layout = layout;
+        this.here = here;
+        this.endpoints = endpoints;
+        this.poll = poll;
+        this.installation = installation;
+        this.streams = streams;
+    }
+
+    @Override
+    public boolean reaches(String node) {
+        return here.contains(node);
+    }
+
+    @Override
+    public void restart(QuorumMember member, Duration limit) throws IOException {
+        String name = member.getNode();
+        LocalNode node = LocalNode.here(layout, endpoints).stream()
+                .filter(one -> one.node().equals(name))
+                .findFirst()
+                .orElseThrow(() -> elsewhere(name, "has no files in " + layout.directory()));
+        Startup startup = new Startup(List.of(node), poll, streams);
+        down.lock();
+        try {
+            if (stopped) {
+                return;
+            }
+            stop(node.process());
+            node.startIfMissing(QuorumView.NOTHING, installation, streams.environment());
+        } finally {
+            down.unlock();
+        }
+        Startup.Result result = startup.run(installation, limit);
+        StartupState fate = result.outcome().fates().getFirst();
+        if (fate.state() != State.READY) {
+            throw RollingRestart.notBack(
+                    fate.why().isEmpty() ? name + " does not start: it was removed from the quorum" : fate.why(),
+                    "No further member was touched." + (result.outcome().serves() ? " The others serve." : ""));
+        }
+        NodeMarks marks = new NodeMarks(layout);
+        marks.made(List.of(name), marks.nodes());
+    }
+
+    private void stop(NodeProcess process) {
+        Optional<ProcessHandle> running = process.find();
+        if (running.isEmpty() ? process.isHeld() : !Files.exists(layout.pid(process.node()))) {
+            throw elsewhere(process.node(), "was not started by quorum up");
+        }
+        if (running.isPresent()) {
+            String fate = process.stop(running.get(), GRACE);
+            if (!fate.equals("stopped")) {
+                streams.err().println(process.node() + " " + fate);
+            }
+        }
+    }
+
+    private static RegistryException elsewhere(String node, String why) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                node + " cannot be restarted from here: it " + why,
+                "Restart it by what runs it, such as its service, or say how with --exec COMMAND.");
+    }
+
+    /** Waits while the node is down, so that an interrupted run does not leave it so. */
+    @Override
+    public void stop() {
+        down.lock();
+        stopped = true;
+        down.unlock();
+    }
+}

@@ -1,0 +1,101 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.omnirelay.cli.output.FileTrouble;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The last few lines that a node's process wrote: the reason why it ended, if it gave one.
+ *
+ * <p>A node that gives up prints the reason in plain lines after its log; so does a JVM that cannot start.
+ */
+final class LogTail {
+    private static final int LINES_MAX = 5;
+    private static final int WIDTH_MAX = 400;
+    private static final int TAIL_BYTES_MAX = 64 * 1024;
+    private static final Pattern LOGGED =
+            Pattern.compile("\\d\\d:\\d\\d:\\d\\d\\.\\d{3} (ERROR|WARN|INFO|DEBUG|TRACE) +.*");
+    private static final Pattern THROWN = Pattern.compile("(Caused by: )?[\\w.$]+(Exception|Error)(: .*)?");
+
+    private LogTail() {}
+
+    /**
+     * Reads them from a console log.
+     *
+     * @param from where the process's own part of the file begins; 0 if unknown
+     * @return at most five lines; none if it wrote nothing
+     */
+    static List<String> read(Path console, long from) {
+        try (FileChannel file = FileChannel.open(console)) {
+            long begin = Math.max(Math.min(from, file.size()), file.size() - TAIL_BYTES_MAX);
+            ByteBuffer tail = ByteBuffer.allocate((int) (file.size() - begin));
+            while (tail.hasRemaining() && file.read(tail, begin + tail.position()) >= 0) {
+                // Reads to the end.
+            }
+            // Decodes without errors, whatever locale the node wrote in.
+            return of(new String(tail.array(), 0, tail.position(), StandardCharsets.UTF_8)
+                    .lines()
+                    .toList());
+        } catch (IOException e) {
+            return Files.exists(console)
+                    ? List.of("(" + console + " cannot be read: " + FileTrouble.reason(e) + ")")
+                    : List.of();
+        }
+    }
+
+    static List<String> of(List<String> lines) {
+        List<String> said = lines.stream()
+                .filter(line -> !line.isBlank() && !line.startsWith("\t"))
+                .toList();
+        LinkedList<String> plain = new LinkedList<>();
+        int next = said.size() - 1;
+        for (; next >= 0 && !LOGGED.matcher(said.get(next)).matches(); next--) {
+            plain.addFirst(said.get(next));
+        }
+        if (plain.isEmpty()) {
+            return shown(lastLogged(said));
+        }
+        List<String> own =
+                plain.stream().filter(line -> !THROWN.matcher(line).matches()).toList();
+        if (!own.isEmpty()) {
+            return shown(own);
+        }
+        if (next >= 0) {
+            // An exception says little without the log line that it belongs to.
+            plain.addFirst(said.get(next));
+        }
+        return shown(plain);
+    }
+
+    /** The newest error after the last INFO line; else the last line. */
+    private static List<String> lastLogged(List<String> said) {
+        for (int i = said.size() - 1; i >= 0; i--) {
+            Matcher logged = LOGGED.matcher(said.get(i));
+            if (logged.matches() && logged.group(1).equals("ERROR")) {
+                return List.of(said.get(i));
+            }
+            if (logged.matches() && logged.group(1).equals("INFO")) {
+                break;
+            }
+        }
+        return said.isEmpty() ? List.of() : List.of(said.get(said.size() - 1));
+    }
+
+    private static List<String> shown(List<String> lines) {
+        List<String> shown = new ArrayList<>();
+        for (String line : lines.subList(0, Math.min(lines.size(), LINES_MAX))) {
+            String text = line.stripTrailing();
+            shown.add(text.length() > WIDTH_MAX ? text.substring(0, WIDTH_MAX) + "..." : text);
+        }
+        return List.copyOf(shown);
+    }
+}

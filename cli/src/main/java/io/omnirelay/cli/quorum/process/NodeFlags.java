@@ -1,0 +1,48 @@
+package io.omnirelay.cli.quorum.process;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** The flags of a node's JVM; docs/tuning.md has the reason for each. The launcher script has the same. */
+public final class NodeFlags {
+    static final List<String> EVERYWHERE = List.of(
+            "-Xms128m",
+            "-Xmx1g",
+            "-XX:+UseCompactObjectHeaders",
+            "-XX:+ExitOnOutOfMemoryError",
+            "-XX:MaxHeapFreeRatio=50",
+            "-XX:G1PeriodicGCInterval=120000",
+            "-XX:-G1UseAdaptiveIHOP",
+            "-XX:InitiatingHeapOccupancyPercent=70",
+            "-XX:FreqInlineSize=50",
+            "-XX:InlineSmallCode=500",
+            "-XX:MaxInlineLevel=6",
+            "-Dio.netty.jfr.enabled=false");
+
+    static final List<String> ON_LINUX =
+            List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off", "-XX:TrimNativeHeapInterval=30000");
+
+    /** They say what to make of the training. A JVM that does not know them fails that, and so never gets them again. */
+    public static final List<String> WITH_CACHE = List.of(
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:Tier0InvokeNotifyFreqLog=4",
+            "-XX:Tier0ProfileDelayFactor=0.1",
+            "-XX:Tier2InvokeNotifyFreqLog=14",
+            "-XX:Tier2BackedgeNotifyFreqLog=19",
+            "-XX:Tier2ProfileDelayFactor=80");
+
+    private NodeFlags() {}
+
+    /** @param cache the flags that use an AOT cache; empty: there is none */
+    public static List<String> with(List<String> cache) {
+        List<String> flags = new ArrayList<>(EVERYWHERE);
+        if (System.getProperty("os.name").equals("Linux")) {
+            flags.addAll(ON_LINUX);
+        }
+        if (!cache.isEmpty()) {
+            flags.addAll(WITH_CACHE);
+            flags.addAll(cache);
+        }
+        return flags;
+    }
+}

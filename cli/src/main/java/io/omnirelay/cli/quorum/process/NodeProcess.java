@@ -1,0 +1,211 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.NodeMarks;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The process of one node. It is found by its pid file, and only signalled if its command line names the node's
+ * configuration file. So a process with a recycled id is never signalled.
+ */
+public final class NodeProcess {
+    /** Environment variable with extra JVM flags, split at blanks. */
+    public static final String OPTIONS_VARIABLE = "OMNIRELAY_SERVER_JAVA_OPTS";
+
+    private static final String CONFIG = "--config";
+
+    private final Layout layout;
+    private final String node;
+    private long ownLogFrom;
+
+    public NodeProcess(Layout layout, String node) {
+        this.layout = layout;
+        this.node = node;
+    }
+
+    public String node() {
+        return node;
+    }
+
+    /** The running process of this node, even if its pid file is missing or names another one. */
+    public Optional<ProcessHandle> find() {
+        return byPidFile().or(this::byCommandLine);
+    }
+
+    private Optional<ProcessHandle> byPidFile() {
+        try {
+            long pid = Long.parseLong(Files.readString(layout.pid(node)).strip());
+            return ProcessHandle.of(pid)
+                    .filter(ProcessHandle::isAlive)
+                    .filter(process -> hasConfig(arguments(process), process));
+        } catch (IOException | NumberFormatException e) {
+            return Optional.empty();
+        }
+    }
+
+    private Optional<ProcessHandle> byCommandLine() {
+        return ProcessHandle.allProcesses()
+                .filter(process -> {
+                    List<String> arguments = arguments(process);
+                    return arguments.contains(Installation.SERVER) && hasConfig(arguments, process);
+                })
+                .findFirst();
+    }
+
+    /** Whether some process has locked the node's data directory, even one that is not visible from here. */
+    public boolean isHeld() {
+        Path lock = layout.lock(node);
+        if (!Files.exists(lock)) {
+            return false;
+        }
+        try (FileChannel channel = FileChannel.open(lock, StandardOpenOption.WRITE);
+                FileLock own = channel.tryLock()) {
+            return own == null;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** The words of its command line. */
+    static List<String> arguments(ProcessHandle process) {
+        try {
+            // Not ProcessHandle.Info, which truncates long command lines.
+            byte[] line = Files.readAllBytes(Path.of("/proc", Long.toString(process.pid()), "cmdline"));
+            return Arrays.asList(new String(line, StandardCharsets.UTF_8).split("\0"));
+        } catch (IOException e) {
+            return process.info().arguments().map(Arrays::asList).orElse(List.of());
+        }
+    }
+
+    /** Compares files, not paths, relative to the process's working directory. */
+    private boolean hasConfig(List<String> arguments, ProcessHandle process) {
+        Path config = layout.config(node);
+        String name = String.valueOf(config.getFileName());
+        return arguments.stream()
+                .filter(argument -> argument.endsWith(name))
+                .map(argument -> argument.startsWith(CONFIG + "=") ? argument.substring(CONFIG.length() + 1) : argument)
+                .anyMatch(file -> ContextResolver.isSame(directoryOf(process).resolve(file), config));
+    }
+
+    private static Path directoryOf(ProcessHandle process) {
+        try {
+            return Files.readSymbolicLink(Path.of("/proc", Long.toString(process.pid()), "cwd"));
+        } catch (IOException e) {
+            return Path.of("").toAbsolutePath();
+        }
+    }
+
+    /**
+     * Starts the process in its own session, so that it outlives this one and its terminal.
+     *
+     * @return its handle; the node may not be ready yet
+     */
+    Process start(Installation installation, Map<String, String> environment) throws IOException {
+        return start(installation, List.of(), environment);
+    }
+
+    /** @param more extra flags for its JVM */
+    public Process start(Installation installation, List<String> more, Map<String, String> environment)
+            throws IOException {
+        List<String> command = new ArrayList<>();
+        if (Files.isExecutable(Path.of("/usr/bin/setsid"))) {
+            command.add("/usr/bin/setsid");
+        }
+        List<String> flags = new ArrayList<>(NodeFlags.with(installation
+                .aotCache(Installation.SERVER)
+                .map(cache -> cache.flags(environment))
+                .orElse(List.of())));
+        flags.addAll(more);
+        command.addAll(installation.command(Installation.SERVER, arguments(), flags, OPTIONS_VARIABLE, environment));
+        SecretFiles.createDirectories(Layout.directoryOf(layout.console(node)));
+        ownLogFrom = Files.exists(layout.console(node)) ? Files.size(layout.console(node)) : 0;
+        Process process = new ProcessBuilder(command)
+                .directory(layout.node(node).toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(layout.console(node).toFile()))
+                .start();
+        try {
+            SecretFiles.write(layout.pid(node), process.pid() + "\n");
+        } catch (IOException e) {
+            // Without its pid file, nobody would find it again.
+            process.destroy();
+            throw e;
+        }
+        return process;
+    }
+
+    private List<String> arguments() {
+        String state = new NodeMarks(layout).isMade(node) ? "existing" : "new";
+        return List.of(CONFIG, layout.config(node).toString(), "--set", "node.initial-state=" + state);
+    }
+
+    /**
+     * Asks the process to end, and kills it after the grace period.
+     *
+     * @return the result, for people
+     */
+    public String stop(ProcessHandle process, Duration grace) {
+        process.destroy();
+        if (!awaitEnd(process, grace)) {
+            process.destroyForcibly();
+            boolean ended = awaitEnd(process, Duration.ofSeconds(5));
+            forget();
+            return ended ? "killed: it did not end within " + grace.toSeconds() + " s" : "does not end";
+        }
+        forget();
+        return "stopped";
+    }
+
+    private static boolean awaitEnd(ProcessHandle process, Duration limit) {
+        try {
+            process.onExit().get(limit.toMillis(), TimeUnit.MILLISECONDS);
+            return true;
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IllegalStateException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void forget() {
+        try {
+            Files.deleteIfExists(layout.pid(node));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Whether it was ever started on this machine: its files alone may belong to a node of another host. */
+    boolean wasHere() {
+        return Files.exists(layout.pid(node)) || Files.exists(layout.console(node));
+    }
+
+    /** The last few lines that the process wrote; if it was started here, only those since then. */
+    public List<String> lastWords() {
+        return LogTail.read(layout.console(node), ownLogFrom);
+    }
+}

@@ -1,0 +1,49 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.omnirelay.cli.ops.members.QuorumView;
+import io.omnirelay.cli.quorum.process.StartupState.State;
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * Decides whether {@code quorum up} has to wait longer, and its exit code.
+ *
+ * @param fates  states of the nodes in the quorum's directory
+ * @param voters number of voters, including those elsewhere
+ * @param serves whether a majority of them is ready
+ */
+public record Outcome(List<StartupState> fates, int voters, boolean serves) {
+    /** Exit code if a node failed, or is still starting while the others serve. */
+    static final int INCOMPLETE = 1;
+
+    static Outcome of(List<StartupState> fates, QuorumView view) {
+        return new Outcome(fates, view.voters(), view.ready());
+    }
+
+    public List<String> nodes(Predicate<StartupState> which) {
+        return fates.stream().filter(which).map(StartupState::node).toList();
+    }
+
+    /** The quorum serves, and all of its nodes here are ready. */
+    public boolean complete() {
+        return serves && fates.stream().allMatch(fate -> fate.state() == State.READY || fate.state() == State.REMOVED);
+    }
+
+    /** Waiting longer would change nothing. */
+    boolean settled() {
+        if (serves) {
+            return fates.stream().noneMatch(fate -> fate.state() == State.COMING);
+        }
+        // A node that does not answer yet may still fail, and is then reported with the others.
+        return majorityIsLost() && fates.stream().allMatch(fate -> fate.state() != State.COMING || fate.answers());
+    }
+
+    /** Too many nodes have failed for the rest to serve. */
+    public boolean majorityIsLost() {
+        return voters - fates.stream().filter(StartupState::failed).count() < majority();
+    }
+
+    public int majority() {
+        return voters / 2 + 1;
+    }
+}

@@ -1,0 +1,48 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.RecoveryReport;
+import io.meshkit.v1.RecoveryTask;
+import io.omnirelay.cli.Installation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+
+/** Runs the server's program that builds the data directories of a recovered quorum: only it can read and write a store. */
+public final class RecoveryProcess {
+    private static final String MAIN = "io.meshkit.server.RecoveryTool";
+    private static final List<String> FLAGS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+
+    private RecoveryProcess() {}
+
+    /**
+     * @param scratch a directory for its files
+     * @throws RegistryException if the source cannot be recovered
+     */
+    public static RecoveryReport run(RecoveryTask task, Path scratch, Map<String, String> environment)
+            throws IOException {
+        Files.write(scratch.resolve("task"), task.toByteArray());
+        Path output = scratch.resolve("output");
+        Process process = new ProcessBuilder(Installation.ofProcess()
+                        .command(MAIN, List.of(scratch.toString()), FLAGS, NodeProcess.OPTIONS_VARIABLE, environment))
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        int exitCode = process.onExit().join().exitValue();
+        if (exitCode != 0) {
+            throw RegistryException.of(
+                    ErrorCode.INTERNAL,
+                    "the recovery has ended with exit code " + exitCode + ":\n"
+                            + String.join("\n", LogTail.read(output, 0)),
+                    "No data were changed. Recover from another source.");
+        }
+        RecoveryReport report = RecoveryReport.parseFrom(Files.readAllBytes(scratch.resolve("report")));
+        if (report.hasError()) {
+            throw new RegistryException(report.getError());
+        }
+        return report;
+    }
+}

@@ -1,0 +1,83 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.ops.members.QuorumView;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.LostFiles;
+import io.omnirelay.cli.quorum.files.NodeMarks;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.List;
+
+/**
+ * Explains why nodes do not answer, as far as this machine knows: whether their process runs, what it wrote last, and
+ * which command helps.
+ *
+ * @param up the command that starts the nodes of the layout's directory
+ */
+public record SilentNodes(Layout layout, String up) {
+    private static final String ELSEWHERE =
+            "Start a node of another host or directory there: its service, or omnirelay server run --config FILE";
+    private static final String RUNNING =
+            "A silent node whose process runs may be starting: one that has lost its data fetches it before it answers.";
+
+    public QuorumView explain(QuorumView view) {
+        return new QuorumView(
+                view.nodes().stream()
+                        .filter(seen -> !isKnownToBeRemoved(seen, view))
+                        .map(this::explain)
+                        .toList(),
+                view.removed());
+    }
+
+    /** By the last known state; as soon as a member answers, its report decides. */
+    private boolean isKnownToBeRemoved(Seen seen, QuorumView view) {
+        return seen.status() == null && view.members().isEmpty() && new NodeMarks(layout).isRemoved(seen.node());
+    }
+
+    private Seen explain(Seen seen) {
+        ErrorDetail error = seen.error();
+        if (error == null || !isSilence(error)) {
+            return seen;
+        }
+        NodeProcess process = new NodeProcess(layout, seen.node());
+        if (!process.wasHere()) {
+            return isLost(seen.node())
+                    ? seen.because(false, error, "; its files are gone from " + layout.directory(), start())
+                    : seen.because(false, error, "", ELSEWHERE);
+        }
+        if (process.find().isPresent()) {
+            return seen.because(true, error, said("its process runs", process.lastWords()), RUNNING);
+        }
+        // Stopping a node by command removes its pid file.
+        boolean stopped = !Files.exists(layout.pid(seen.node()));
+        return seen.because(false, error, stopped ? "" : said("its process has ended", process.lastWords()), start());
+    }
+
+    private String start() {
+        return "Start what does not run: " + up;
+    }
+
+    private boolean isLost(String node) {
+        try {
+            return new LostFiles(layout)
+                    .find().stream().anyMatch(lost -> lost.node().equals(node));
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Any other error is a response from the node, which refused the call. */
+    private static boolean isSilence(ErrorDetail error) {
+        return switch (ErrorCode.ofName(error.getCode())) {
+            case NO_QUORUM, NO_LEADER, DEADLINE_EXCEEDED -> true;
+            default -> false;
+        };
+    }
+
+    private static String said(String fate, List<String> words) {
+        return "; " + fate + (words.isEmpty() ? "" : ", and said last:\n  " + String.join("\n  ", words));
+    }
+}

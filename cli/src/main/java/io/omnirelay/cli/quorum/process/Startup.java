@@ -1,0 +1,165 @@
+package io.omnirelay.cli.quorum.process;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.ops.members.MemberPoll;
+import io.omnirelay.cli.ops.members.QuorumView;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
+import io.omnirelay.cli.output.Progress;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.quorum.process.StartupState.State;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * Starts the nodes of a directory that do not run, and waits until real calls show that all are ready. If one node
+ * fails, the others keep running.
+ */
+public final class Startup {
+    private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
+    private static final Duration ASK_PAUSE = Duration.ofMillis(150);
+
+    /** For so long nobody is asked while a port is closed: failing calls take the processor from the nodes. */
+    private static final Duration OPENING = Duration.ofSeconds(6);
+
+    private static final Duration STOP_GRACE = Duration.ofSeconds(10);
+    private static final int PROGRESS_WIDTH = 79;
+
+    /**
+     * The result of a start.
+     *
+     * @param view    the last responses
+     * @param started nodes that this command started
+     */
+    public record Result(Outcome outcome, QuorumView view, List<String> started, Duration took) {}
+
+    private final List<LocalNode> nodes;
+    private final MemberPoll poll;
+    private final Streams streams;
+
+    public Startup(List<LocalNode> nodes, MemberPoll poll, Streams streams) {
+        this.nodes = nodes;
+        this.poll = poll;
+        this.streams = streams;
+    }
+
+    /** Returns when waiting longer would change nothing, or the time is up. */
+    public Result run(Installation installation, Duration limit) throws IOException {
+        long startNanos = System.nanoTime();
+        // Only running nodes can report who was removed meanwhile.
+        QuorumView view = nodes.stream().anyMatch(LocalNode::runs) ? poll.ask(ASK_LIMIT) : QuorumView.NOTHING;
+        Progress progress = new Progress(streams);
+        try {
+            while (true) {
+                for (LocalNode node : nodes) {
+                    node.startIfMissing(view, installation, streams.environment());
+                }
+                Duration waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                if (waited.compareTo(OPENING) < 0
+                        && waited.compareTo(limit) < 0
+                        && nodes.stream().anyMatch(LocalNode::isOpening)) {
+                    progress.show(progress(outcome(view), view, waited));
+                    pause();
+                    continue;
+                }
+                view = poll.ask(ASK_LIMIT);
+                Outcome outcome = outcome(view);
+                waited = Duration.ofNanos(System.nanoTime() - startNanos);
+                if (outcome.complete() || outcome.settled()) {
+                    return new Result(outcome, view, started(), waited);
+                }
+                if (waited.compareTo(limit) > 0) {
+                    for (LocalNode node : nodes) {
+                        node.stopIfNotBegun(view, STOP_GRACE);
+                    }
+                    return new Result(outcome(view), view, started(), waited);
+                }
+                progress.show(progress(outcome, view, waited));
+                pause();
+            }
+        } finally {
+            progress.clear();
+        }
+    }
+
+    private Outcome outcome(QuorumView view) throws IOException {
+        List<StartupState> fates = new ArrayList<>();
+        for (LocalNode node : nodes) {
+            fates.add(node.fate(view));
+        }
+        return Outcome.of(List.copyOf(fates), view);
+    }
+
+    private List<String> started() {
+        return nodes.stream().filter(LocalNode::wasStarted).map(LocalNode::node).toList();
+    }
+
+    private String progress(Outcome outcome, QuorumView view, Duration waited) {
+        String text = outcome.serves()
+                ? "the quorum serves; waiting for "
+                        + String.join(", ", outcome.nodes(fate -> fate.state() == State.COMING)) + ", "
+                        + waited.toSeconds() + " s"
+                : "waiting for the quorum, " + waited.toSeconds() + " s: " + states(outcome, view);
+        // A line that wraps could not be redrawn.
+        return streams.errTerminal() && text.length() > PROGRESS_WIDTH ? text.substring(0, PROGRESS_WIDTH) : text;
+    }
+
+    private static String states(Outcome outcome, QuorumView view) {
+        return outcome.fates().stream()
+                .filter(fate -> fate.state() != State.REMOVED)
+                .map(fate -> fate.node() + " "
+                        + switch (fate.state()) {
+                            case READY -> "ready";
+                            case COMING ->
+                                view.find(fate.node())
+                                        .map(Seen::role)
+                                        .filter(role -> !role.isEmpty())
+                                        .orElse("starting");
+                            case ENDED, NOT_BEGUN, PORTS_TAKEN, REMOVED -> "failed";
+                        })
+                .collect(Collectors.joining(", "));
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(ASK_PAUSE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);
+        }
+    }
+
+    /** From now on, the nodes are stopped when this process ends, for example by Ctrl-C. */
+    public static void stopWithThisProcess(List<LocalNode> nodes) {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> nodes.parallelStream()
+                                .map(LocalNode::process)
+                                .forEach(process ->
+                                        process.find().ifPresent(handle -> process.stop(handle, STOP_GRACE))),
+                        "stop-nodes"));
+    }
+
+    /** Waits until no node runs any more. One that is restarted meanwhile has another process then. */
+    public static void attend(List<LocalNode> nodes, PrintStream text) {
+        Optional<ProcessHandle> running = running(nodes);
+        if (running.isPresent()) {
+            text.println("Ctrl-C stops the nodes.");
+            text.flush();
+        }
+        while (running.isPresent()) {
+            running.get().onExit().join();
+            running = running(nodes);
+        }
+    }
+
+    private static Optional<ProcessHandle> running(List<LocalNode> nodes) {
+        return nodes.stream().flatMap(node -> node.process().find().stream()).findFirst();
+    }
+}

@@ -1,0 +1,94 @@
+package io.omnirelay.cli.startup;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+
+/**
+ * What an AOT cache is made from: a JDK and all jars of a distribution.
+ *
+ * <p>Jars are identified by size and time. Those of this project keep their names from build to build, and unpacking
+ * may give a new build the times of the old one, so they are identified by a checksum of their contents too. The
+ * launcher script writes the same description ({@code find_made_of}).
+ *
+ * @param javaHome of the JDK
+ * @param library  directory of the jars
+ */
+public record AotSources(Path javaHome, Path library) {
+    private static final byte[] REVERSED = reversedBytes();
+
+    /** A description that differs for any other jars or JDK; empty if they cannot be read. */
+    public Optional<String> describe() {
+        try (Stream<Path> entries = Files.list(library)) {
+            // Sorted as in the C locale.
+            List<Path> jars = entries.filter(
+                            entry -> !entry.getFileName().toString().startsWith("."))
+                    .sorted()
+                    .toList();
+            List<Path> ours = jars.stream().filter(AotSources::isOurs).toList();
+            if (ours.isEmpty()) {
+                return Optional.empty();
+            }
+            StringBuilder text = new StringBuilder();
+            appendSize(text, javaHome.resolve("lib").resolve("modules"));
+            for (Path jar : jars) {
+                appendSize(text, jar);
+            }
+            for (Path jar : ours) {
+                appendChecksum(text, jar);
+            }
+            return Optional.of(text.toString());
+        } catch (IOException | UncheckedIOException e) {
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isOurs(Path jar) {
+        String name = jar.getFileName().toString();
+        return name.endsWith(".jar") && (name.startsWith("meshkit-") || name.startsWith("omnirelay-"));
+    }
+
+    private static void appendSize(StringBuilder text, Path file) throws IOException {
+        text.append(Files.size(file))
+                .append(' ')
+                .append(Files.getLastModifiedTime(file).toInstant().getEpochSecond())
+                .append(' ')
+                .append(file.getFileName())
+                .append('\n');
+    }
+
+    /** The checksum of the POSIX tool {@code cksum}; java.util.zip.CRC32 takes the bits in reverse order. */
+    private static void appendChecksum(StringBuilder text, Path file) throws IOException {
+        // The JDK's fast CRC-32 is that of cksum with all bits in reverse order; these four bytes clear its register.
+        CRC32 crc = new CRC32();
+        crc.update(new byte[] {-1, -1, -1, -1});
+        byte[] bytes = Files.readAllBytes(file);
+        int length = bytes.length;
+        for (int i = 0; i < length; i++) {
+            bytes[i] = REVERSED[bytes[i] & 0xFF];
+        }
+        crc.update(bytes);
+        for (int rest = length; rest != 0; rest >>>= 8) {
+            crc.update(REVERSED[rest & 0xFF]);
+        }
+        text.append(Integer.toUnsignedString(Integer.reverse((int) crc.getValue())))
+                .append(' ')
+                .append(length)
+                .append(' ')
+                .append(file.getFileName())
+                .append('\n');
+    }
+
+    private static byte[] reversedBytes() {
+        byte[] reversed = new byte[256];
+        for (int i = 0; i < reversed.length; i++) {
+            reversed[i] = (byte) (Integer.reverse(i) >>> 24);
+        }
+        return reversed;
+    }
+}

@@ -1,0 +1,193 @@
+package io.omnirelay.cli.startup;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.classfile.ClassFile;
+import java.lang.classfile.ClassFileVersion;
+import java.lang.classfile.ClassHierarchyResolver;
+import java.lang.classfile.ClassModel;
+import java.lang.classfile.ClassTransform;
+import java.lang.classfile.CodeBuilder;
+import java.lang.classfile.CodeElement;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.MethodTypeDesc;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.LocalDateTime;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.jar.JarEntry;
+import java.util.jar.JarFile;
+import java.util.jar.JarOutputStream;
+import java.util.regex.Pattern;
+import java.util.zip.Deflater;
+import java.util.zip.ZipFile;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The whole class path of a command that has an AOT cache, in one jar. Java opens every jar each time a library looks
+ * up a service or a class that may be missing; with a hundred jars, that is a third of a short command's time.
+ *
+ * <p>It is made for one JDK. It includes {@link NoSystemLogs}, and converts old classes to a newer format: picocli is
+ * compiled for Java 5, and a cache takes no classes from before Java 6, as they have no stack maps. Their code stays the
+ * same, but for {@link ParameterAnnotations}.
+ */
+public final class CommandLineJar {
+    private static final int JAVA_6 = 50;
+    private static final int JAVA_17 = 61;
+    private static final String SERVICES = "META-INF/services/";
+
+    /** Any fixed time: the same jars give the same bytes. */
+    private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2026, 1, 1, 0, 0);
+
+    /** Jars that only other programs of the distribution use. One missing from the list costs some time, no more. */
+    private static final Pattern OF_OTHER_PROGRAMS = Pattern.compile(
+            "(meshkit-(bench|jepsen|raft-state-machine|server|storage)|ratis|rocksdbjni|zookeeper|jetcd|vertx|jmh|api|dnsjava"
+                    + "|jackson-databind|jopt-simple|commons-math3|failsafe|HdrHistogram|nimbus-jose-jwt|metrics)-.*");
+
+    /** Signatures are valid only for the original jar; native libraries lie beside, see {@link NativeLibraries}. */
+    private static final Pattern LEFT_OUT = Pattern.compile(
+            "META-INF/(MANIFEST\\.MF|[^/]+\\.(SF|RSA|DSA|EC)|native/.*|maven/.*|versions/.*)|(.*/)?module-info\\.class|.*/"
+                    // A program of its own, which needs jepsen.
+                    + "|io/omnirelay/cli/chaos/.*");
+
+    private CommandLineJar() {}
+
+    /**
+     * @param library with the jars of the distribution
+     * @param target  is replaced atomically: running commands keep the one that they have open
+     */
+    public static void make(Path library, Path target) throws IOException {
+        Path fresh = target.resolveSibling(
+                target.getFileName() + ".fresh." + ProcessHandle.current().pid());
+        try {
+            try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(fresh))) {
+                jar.setLevel(Deflater.BEST_SPEED);
+                write(library, jar);
+            }
+            // A cache fits only while its jar keeps its time, and a package gives all its files one.
+            Files.setLastModifiedTime(fresh, Files.getLastModifiedTime(library));
+            Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            Files.deleteIfExists(fresh);
+        }
+    }
+
+    private static void write(Path library, JarOutputStream target) throws IOException {
+        Set<String> written = new HashSet<>();
+        // Several jars may offer the same service.
+        Map<String, ByteArrayOutputStream> services = new TreeMap<>();
+        services.computeIfAbsent(SERVICES + System.LoggerFinder.class.getName(), name -> new ByteArrayOutputStream())
+                .writeBytes(NoSystemLogs.class.getName().getBytes(StandardCharsets.UTF_8));
+        for (Path file : jars(library)) {
+            try (JarFile jar = new JarFile(file.toFile(), false, ZipFile.OPEN_READ, Runtime.version())) {
+                ClassFile format = format(jar);
+                for (JarEntry entry : jar.versionedStream().toList()) {
+                    String name = entry.getName();
+                    if (LEFT_OUT.matcher(name).matches()) {
+                        continue;
+                    }
+                    byte[] content = content(jar, entry);
+                    if (name.startsWith(SERVICES)) {
+                        ByteArrayOutputStream all =
+                                services.computeIfAbsent(name, service -> new ByteArrayOutputStream());
+                        all.writeBytes(content);
+                        all.write('\n');
+                    } else if (written.add(name)) {
+                        add(target, name, name.endsWith(".class") ? renewed(format, content) : content);
+                    }
+                }
+            }
+        }
+        for (Map.Entry<String, ByteArrayOutputStream> service : services.entrySet()) {
+            add(target, service.getKey(), service.getValue().toByteArray());
+        }
+    }
+
+    private static List<Path> jars(Path library) throws IOException {
+        List<Path> jars = new ArrayList<>();
+        try (DirectoryStream<Path> all = Files.newDirectoryStream(library, "*.jar")) {
+            for (Path jar : all) {
+                if (!OF_OTHER_PROGRAMS.matcher(jar.getFileName().toString()).matches()) {
+                    jars.add(jar);
+                }
+            }
+        }
+        Collections.sort(jars);
+        return jars;
+    }
+
+    private static byte[] content(JarFile jar, JarEntry entry) throws IOException {
+        try (InputStream content = jar.getInputStream(entry)) {
+            return content.readAllBytes();
+        }
+    }
+
+    private static void add(JarOutputStream jar, String name, byte[] content) throws IOException {
+        JarEntry entry = new JarEntry(name);
+        entry.setTimeLocal(ENTRY_TIME);
+        jar.putNextEntry(entry);
+        jar.write(content);
+        jar.closeEntry();
+    }
+
+    private static ClassFile format(JarFile jar) {
+        return ClassFile.of(
+                ClassFile.StackMapsOption.GENERATE_STACK_MAPS,
+                ClassFile.ClassHierarchyResolverOption.of(
+                        ClassHierarchyResolver.ofResourceParsing(type -> open(jar, type.descriptorString()))
+                                .orElse(ClassHierarchyResolver.defaultResolver())));
+    }
+
+    private static byte[] renewed(ClassFile format, byte[] content) {
+        // The major version; most classes are new enough to be copied as they are.
+        if (((content[6] & 0xFF) << 8 | content[7] & 0xFF) >= JAVA_6) {
+            return content;
+        }
+        ClassModel before = format.parse(content);
+        // Stack maps are generated for methods that are written anew.
+        ClassTransform methods = ClassTransform.transformingMethodBodies(CommandLineJar::copy);
+        return format.transformClass(before, methods.andThen((type, element) -> {
+            if (element instanceof ClassFileVersion) {
+                type.withVersion(JAVA_17, 0);
+            } else {
+                type.with(element);
+            }
+        }));
+    }
+
+    private static void copy(CodeBuilder code, CodeElement element) {
+        if (element instanceof InvokeInstruction call
+                && call.owner().name().equalsString("java/lang/reflect/Method")
+                && call.name().equalsString("getParameterAnnotations")) {
+            code.invokestatic(
+                    ClassDesc.of(ParameterAnnotations.class.getName()),
+                    "of",
+                    MethodTypeDesc.of(
+                            call.typeSymbol().returnType(), call.owner().asSymbol()));
+        } else {
+            code.with(element);
+        }
+    }
+
+    /** @param descriptor as {@code Lpicocli/CommandLine;} */
+    private static @Nullable InputStream open(JarFile jar, String descriptor) {
+        JarEntry entry = jar.getJarEntry(descriptor.substring(1, descriptor.length() - 1) + ".class");
+        try {
+            return entry == null ? null : jar.getInputStream(entry);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

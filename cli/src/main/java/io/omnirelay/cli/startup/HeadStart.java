@@ -1,0 +1,62 @@
+package io.omnirelay.cli.startup;
+
+import com.google.api.AnnotationsProto;
+import io.omnirelay.transport.client.FirstConnection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Loads the classes that a call needs on a second processor, while the first one parses the arguments: each takes about
+ * a third of a short command's time. Nothing else may load the same classes meanwhile, hence {@link #await}: two
+ * threads that initialise classes which need each other can deadlock.
+ */
+public final class HeadStart {
+    private final CompletableFuture<Void> done;
+
+    private HeadStart(CompletableFuture<Void> done) {
+        this.done = done;
+    }
+
+    public static HeadStart none() {
+        return new HeadStart(CompletableFuture.completedFuture(null));
+    }
+
+    /**
+     * @param arguments of the command that is about to be run
+     * @param first     is done in any case, before anything else
+     */
+    public static HeadStart of(List<String> arguments, Runnable first) {
+        if (arguments.size() < 2 || !List.of("mesh", "quorum").contains(arguments.get(0))) {
+            first.run();
+            return none();
+        }
+        if (Runtime.getRuntime().availableProcessors() < 2) {
+            first.run();
+            QuickSignatures.use();
+            return none();
+        }
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        first.run();
+                        QuickSignatures.use();
+                        boolean unused = FirstConnection.prepare();
+                    } finally {
+                        done.complete(null);
+                    }
+                },
+                "head-start");
+        thread.setDaemon(true);
+        thread.start();
+        return new HeadStart(done);
+    }
+
+    /** Waits until the other thread is ready; meanwhile loads the contract's classes, which that thread does not need. */
+    public void await() {
+        if (!done.isDone()) {
+            var unused = AnnotationsProto.getDescriptor();
+        }
+        done.join();
+    }
+}

@@ -1,0 +1,61 @@
+package io.omnirelay.cli.startup;
+
+import io.omnirelay.cli.HelpText;
+import io.omnirelay.cli.Main;
+import io.omnirelay.cli.Program;
+import io.omnirelay.cli.output.Streams;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import picocli.CommandLine;
+
+/**
+ * The help of each command as a file, so that the launcher can show it without starting Java: {@code mesh.peers.txt}
+ * for {@code omnirelay mesh peers --help}, and {@code mesh.peers.ansi} the same in colours. The page of the program
+ * itself is named {@code omnirelay}.
+ */
+public final class HelpPages {
+    private HelpPages() {}
+
+    /** @param directory created if missing */
+    public static void write(Path directory) throws IOException {
+        Files.createDirectories(directory);
+        for (boolean terminal : new boolean[] {false, true}) {
+            PrintStream nowhere = new PrintStream(new ByteArrayOutputStream(), false, StandardCharsets.UTF_8);
+            Streams streams = new Streams(
+                    InputStream.nullInputStream(), nowhere, nowhere, false, terminal, false, Map.of("TERM", "any"));
+            write(Main.wholeCommandLine(streams), "omnirelay", "", directory, terminal ? ".ansi" : ".txt");
+        }
+    }
+
+    /** All commands with the options that their help shows, for the manual pages of a package. */
+    public static CommandLine commands() {
+        CommandLine root = Main.wholeCommandLine(Streams.ofProcess());
+        dropUnused(root);
+        return root;
+    }
+
+    private static void dropUnused(CommandLine command) {
+        command.getSubcommands().values().forEach(HelpPages::dropUnused);
+        HelpText.dropUnused(command.getCommandSpec());
+    }
+
+    private static void write(CommandLine command, String name, String prefix, Path directory, String suffix)
+            throws IOException {
+        for (Map.Entry<String, CommandLine> child : command.getSubcommands().entrySet()) {
+            String path = prefix + child.getKey();
+            write(child.getValue(), path, path + ".", directory, suffix);
+        }
+        if (Program.ALL.stream().anyMatch(program -> program.name().equals(name))) {
+            // Such a program prints its own help.
+            return;
+        }
+        // After the commands below it: printing help removes the options that the command has no use for.
+        Files.writeString(directory.resolve(name + suffix), command.getUsageMessage(command.getColorScheme()));
+    }
+}

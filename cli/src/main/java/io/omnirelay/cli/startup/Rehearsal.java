@@ -1,0 +1,33 @@
+package io.omnirelay.cli.startup;
+
+import io.omnirelay.cli.Main;
+import io.omnirelay.cli.output.Streams;
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The training run for the command line's AOT cache: the most usual commands, one after another. */
+public final class Rehearsal {
+    private static final List<String> COMMANDS = List.of(
+            "mesh peers list",
+            "mesh shards list",
+            "mesh clusters list",
+            "mesh shards get training shard-1",
+            "mesh peers cordon nobody",
+            "quorum status");
+
+    private Rehearsal() {}
+
+    /** @param options added to every command: which quorum to use */
+    public static void main(String[] options) {
+        Streams streams = Streams.ofProcess();
+        for (String command : COMMANDS) {
+            String[] args = Stream.concat(Arrays.stream(command.split(" ")), Arrays.stream(options))
+                    .toArray(String[]::new);
+            // One of them is refused, as happens to people too.
+            int unused = Main.run(args, streams, HeadStart.of(Arrays.asList(args), () -> Main.beQuiet(streams)));
+        }
+        streams.flush();
+        Runtime.getRuntime().halt(0);
+    }
+}

@@ -1,0 +1,186 @@
+package io.omnirelay.cli.startup;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.ops.members.MemberPoll;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.Ports;
+import io.omnirelay.cli.quorum.files.QuorumFiles;
+import io.omnirelay.cli.quorum.process.NodeFlags;
+import io.omnirelay.cli.quorum.process.NodeProcess;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/**
+ * A short-lived quorum for a few calls, so that the JVM of its first node records what a start and the usual calls
+ * need.
+ *
+ * <p>It has three nodes: a single node calls no other, so the classes for those calls would be missing.
+ *
+ * @param environment variables of this process
+ */
+public record Training(Installation installation, Layout layout, Map<String, String> environment) {
+    /** A recorded start takes longer, and the machine may be busy. */
+    private static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
+
+    /** After so many calls of a method the recorded JVM compiles it; a power of two. */
+    static final int CALLS_TO_COMPILE = 64;
+
+    /**
+     * Without the optimizing compiler: a node would repeat its work at every start, which takes longer than the start
+     * itself.
+     */
+    private static final List<String> RECORDED = List.of(
+            "-XX:TieredStopAtLevel=3",
+            "-XX:Tier3LoadFeedback=10000",
+            "-XX:Tier3InvocationThreshold=" + CALLS_TO_COMPILE);
+
+    private static final int PORT_ATTEMPTS = 20;
+
+    /** Below the range of ephemeral ports, so that no outgoing connection takes one between the choice and the start. */
+    private static final int PORTS_FROM = 30_000;
+
+    private static final int PORTS_TO = 32_000;
+    private static final int NODES = 3;
+
+    /** JVM flags of the nodes that are not recorded. */
+    private static final List<String> QUICK = List.of("-XX:TieredStopAtLevel=1");
+
+    /** A command ends before it profits from methods that the JVM would compile early because of the profile. */
+    private static final List<String> NO_PROFILE = List.of("-XX:-AOTRecordTraining");
+
+    private record Started(NodeProcess node, Process process) {}
+
+    /** @throws RegistryException if a node does not get ready, the JVM makes no cache, or the jars change meanwhile */
+    public void run(AotCache server, AotCache commandLine) throws IOException {
+        String sources = server.sources()
+                .describe()
+                .orElseThrow(() ->
+                        failed("cannot read the jars in " + server.sources().library()));
+        List<NodeSpec> specs = NodeSpec.plan(NODES, freeBasePort());
+        QuorumFiles.create(layout, specs);
+        List<Started> started = new ArrayList<>();
+        List<String> recording = Stream.of(NodeFlags.WITH_CACHE, server.recordingFlags(), RECORDED)
+                .flatMap(List::stream)
+                .toList();
+        ClientContext context = ClientContext.load(layout.clientYaml());
+        try (MeshKitClient client = MeshKitClient.open(context)) {
+            for (NodeSpec spec : specs) {
+                started.add(start(spec, started.isEmpty() ? recording : QUICK));
+            }
+            awaitReady(client, started);
+            new TrainingCalls(context, specs.get(0).node(), specs.get(1).node(), LIMIT).run();
+            await(recorded(commandLine), "the recorded commands");
+        } finally {
+            started.forEach(each -> each.node().find().ifPresent(ProcessHandle::destroy));
+            started.forEach(each -> awaitEnd(each.process(), "a node of the training"));
+        }
+        make(installation, server, NodeFlags.with(List.of()), sources);
+        make(
+                installation.with(Installation.commandLineJar(commandLine)),
+                commandLine,
+                Installation.COMMAND_LINE_FLAGS,
+                sources);
+    }
+
+    private Started start(NodeSpec spec, List<String> flags) throws IOException {
+        Map<String, String> variables = new TreeMap<>(environment);
+        variables.remove(NodeProcess.OPTIONS_VARIABLE);
+        NodeProcess node = new NodeProcess(layout, spec.node());
+        return new Started(node, node.start(installation, flags, variables));
+    }
+
+    private void awaitReady(MeshKitClient client, List<Started> started) {
+        long deadlineNanos = System.nanoTime() + LIMIT.toNanos();
+        while (!MemberPoll.askNamed(client, ASK_LIMIT).allReady()) {
+            boolean late = System.nanoTime() - deadlineNanos > 0;
+            for (Started each : started) {
+                if (late || !each.process().isAlive()) {
+                    throw failed("a node of the training did not get ready:\n"
+                            + String.join("\n", each.node().lastWords()));
+                }
+            }
+        }
+    }
+
+    private void make(Installation program, AotCache cache, List<String> flags, String sources) throws IOException {
+        List<String> command = new ArrayList<>(List.of(installation.java()));
+        command.addAll(Installation.ALWAYS_FLAGS);
+        command.addAll(flags);
+        command.addAll(cache.makingFlags());
+        command.addAll(List.of("-cp", program.classPath()));
+        await(command, "making " + cache.file());
+        cache.complete(sources);
+    }
+
+    private List<String> recorded(AotCache cache) {
+        List<String> flags = new ArrayList<>(Installation.COMMAND_LINE_FLAGS);
+        flags.addAll(cache.recordingFlags());
+        flags.addAll(NO_PROFILE);
+        List<String> options =
+                List.of("--context", layout.clientYaml().toString(), "--timeout", LIMIT.toMinutes() + "m");
+        return installation
+                .with(Installation.commandLineJar(cache))
+                .command(Rehearsal.class.getName(), options, flags, "", environment);
+    }
+
+    private void await(List<String> command, String what) throws IOException {
+        Path output = layout.directory().resolve("training.log");
+        Process process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(output.toFile())
+                .start();
+        awaitEnd(process, what);
+        if (process.exitValue() != 0) {
+            throw failed(what + " ended with exit code " + process.exitValue() + ":\n"
+                    + Files.readString(output, StandardCharsets.UTF_8));
+        }
+    }
+
+    private static void awaitEnd(Process process, String what) {
+        try {
+            if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+                process.destroyForcibly();
+                throw failed(what + " did not end within " + LIMIT.toSeconds() + " s");
+            }
+        } catch (InterruptedException e) {
+            process.destroyForcibly();
+            Thread.currentThread().interrupt();
+            throw failed(what + " was interrupted");
+        }
+    }
+
+    private static int freeBasePort() {
+        RegistryException taken = null;
+        for (int i = 0; i < PORT_ATTEMPTS; i++) {
+            int port = ThreadLocalRandom.current().nextInt(PORTS_FROM, PORTS_TO);
+            try {
+                Ports.checkFree(NodeSpec.plan(NODES, port));
+                return port;
+            } catch (RegistryException e) {
+                taken = e;
+            }
+        }
+        throw taken == null ? failed("there is no free port") : taken;
+    }
+
+    private static RegistryException failed(String what) {
+        return RegistryException.of(ErrorCode.INTERNAL, what, "Starts work without the caches, only slower.");
+    }
+}

@@ -1,0 +1,107 @@
+package io.omnirelay.cli.startup;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.TransportMode;
+import io.meshkit.client.Watch;
+import io.meshkit.client.WatchSettings;
+import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.ShardServiceGrpc;
+import io.meshkit.v1.TransferLeadershipRequest;
+import io.meshkit.v1.WatchRequest;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * What a mesh asks of a node every day, as leader and as follower. The JVM compiles early only what it compiled in the
+ * training, so every path is taken more than {@link Training#CALLS_TO_COMPILE} times.
+ *
+ * @param recorded the node whose JVM records
+ * @param other    another member
+ */
+record TrainingCalls(ClientContext context, String recorded, String other, Duration limit) {
+    private static final int ROUNDS = Training.CALLS_TO_COMPILE / 2 + 4;
+    private static final int HAND_OVERS_MAX = 5;
+    private static final String NAMESPACE = "training";
+    private static final MutationOptions PLAIN = MutationOptions.getDefaultInstance();
+
+    void run() {
+        for (String leader : List.of(other, recorded)) {
+            for (TransportMode transport : List.of(TransportMode.GRPC, TransportMode.AUTO)) {
+                try (MeshKitClient client = context.toBuilder()
+                        .settings(new CallSettings(limit, recorded, true))
+                        .transport(transport)
+                        .build()) {
+                    handOver(client, leader);
+                    calls(client, leader + "-" + transport.label());
+                }
+            }
+        }
+    }
+
+    /** On a busy machine a node that has just started may be too slow to take over at the first attempt. */
+    private static void handOver(MeshKitClient client, String leader) {
+        for (int attempt = 1; ; attempt++) {
+            try {
+                client.call(
+                        QuorumServiceGrpc.getTransferLeadershipMethod(),
+                        TransferLeadershipRequest.newBuilder().setNode(leader).build());
+                return;
+            } catch (RegistryException e) {
+                if (attempt == HAND_OVERS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private void calls(MeshKitClient client, String phase) {
+        try (Watch watch = client.watch(
+                WatchRequest.getDefaultInstance(), WatchSettings.DEFAULT.withNode(recorded), message -> {})) {
+            for (int i = 0; i < ROUNDS; i++) {
+                RecordMeta meta = RecordMeta.newBuilder()
+                        .putLabels("phase", phase)
+                        .putAnnotations("round", "" + i)
+                        .build();
+                // Under each leader one phase makes the records, and the next changes them.
+                String id = "shard-" + (phase.startsWith(recorded) ? i : ROUNDS + i);
+                client.shards()
+                        .upsert(
+                                Shard.newBuilder()
+                                        .setNamespace(NAMESPACE)
+                                        .setShardId(id)
+                                        .setMeta(meta)
+                                        .build(),
+                                PLAIN);
+                client.shards().get(NAMESPACE, id);
+                Peer peer = client.peers()
+                        .register(
+                                Peer.newBuilder()
+                                        .setId(phase + "-" + i)
+                                        .setRole(NAMESPACE)
+                                        .setMeta(meta)
+                                        .build(),
+                                limit,
+                                PLAIN)
+                        .getPeer();
+                client.call(
+                        LeaseServiceGrpc.getKeepAliveMethod(),
+                        KeepAliveRequest.newBuilder()
+                                .addIds(peer.getLease().getId())
+                                .build());
+            }
+            client.call(
+                    ShardServiceGrpc.getListShardsMethod(),
+                    ListShardsRequest.newBuilder().setNamespace(NAMESPACE).build());
+        }
+    }
+}

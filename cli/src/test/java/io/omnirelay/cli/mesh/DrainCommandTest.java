@@ -1,0 +1,264 @@
+package io.omnirelay.cli.mesh;
+
+import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_ACTIVE;
+import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_CORDONED;
+import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_DRAINED;
+import static io.meshkit.v1.PeerAdminState.PEER_ADMIN_STATE_DRAINING;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.DrainPeerRequest;
+import io.meshkit.v1.GetPeerResponse;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerMutationResponse;
+import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.FakeRegistry;
+import java.io.BufferedReader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code mesh peers drain}, of one peer and of a fleet. */
+@Timeout(300)
+class DrainCommandTest {
+    @TempDir
+    Path directory;
+
+    private FakeRegistry registry;
+    private Cli cli;
+    private DrainingFleet fleet;
+
+    @BeforeEach
+    void start() throws Exception {
+        registry = new FakeRegistry(directory);
+        cli = new Cli(directory).with("OMNIRELAY_CONTEXT", registry.context().toString());
+        fleet = new DrainingFleet(registry)
+                .with("w-1", "a", PEER_ADMIN_STATE_ACTIVE, 3)
+                .with("w-2", "a", PEER_ADMIN_STATE_ACTIVE, 1)
+                .with("w-3", "a", PEER_ADMIN_STATE_ACTIVE, 0)
+                .with("w-4", "b", PEER_ADMIN_STATE_ACTIVE, 0)
+                .with("w-5", "a", PEER_ADMIN_STATE_DRAINED, 0);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        registry.close();
+    }
+
+    private Cli.Result drain(String... arguments) {
+        return cli.run(Stream.concat(Stream.of("mesh", "peers", "drain"), Stream.of(arguments))
+                .toArray(String[]::new));
+    }
+
+    @Test
+    void drain_waitsUntilThePeerHasNoShards() {
+        Cli.Result result = drain("w-1", "--yes", "--json");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).contains("\"adminState\": \"drained\"").contains("\"revision\": 1");
+        assertThat(fleet.state("w-1")).isEqualTo("DRAINED");
+    }
+
+    @Test
+    void drain_noWait_onlyBegins() {
+        fleet.stuck();
+        assertThat(drain("w-1", "--yes", "--no-wait").out())
+                .contains("peer w-1: changed")
+                .contains("draining");
+    }
+
+    @Test
+    void drain_ofADrainedPeer_isNoError() {
+        Cli.Result result = drain("w-5", "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).contains("peer w-5: unchanged").contains("drained");
+    }
+
+    @Test
+    void drain_thatIsHeldUp_saysByWhat() {
+        fleet.stuck();
+        Cli.Result result = drain("w-1", "--yes", "--timeout", "1s");
+        assertThat(result.exitCode()).isEqualTo(6);
+        assertThat(result.err())
+                .contains("w-1 has not let go of 1 shard of orders yet; no other owner yet for 3 shards of orders"
+                        + " (no node can take them)");
+        assertThat(fleet.state("w-1")).isEqualTo("DRAINING");
+    }
+
+    @Test
+    void drain_thatSomebodyEnds_saysSo() {
+        fleet.stuck();
+        Peer resumed = Peer.newBuilder()
+                .setId("w-1")
+                .setAdminState(PEER_ADMIN_STATE_ACTIVE)
+                .build();
+        registry.on(
+                "GetPeer", q -> GetPeerResponse.newBuilder().setPeer(resumed).build());
+        Cli.Result result = drain("w-1", "--yes");
+        assertThat(result.exitCode()).isEqualTo(6);
+        assertThat(result.err()).contains("taken back into service");
+    }
+
+    @Test
+    void drain_beforeTheUpgradeIsFinalized_isThatOfTheFormerVersion() {
+        registry.on("DrainPeer", q -> {
+            DrainPeerRequest request = (DrainPeerRequest) q;
+            if (request.getHandOver()) {
+                throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, "from feature level 2 on", "finalize");
+            }
+            return PeerMutationResponse.newBuilder()
+                    .setPeer(Peer.newBuilder().setId("w-1").setAdminState(PEER_ADMIN_STATE_DRAINING))
+                    .setResult(MutationResult.newBuilder().setChanged(true).setRevision(7))
+                    .build();
+        });
+        registry.on(
+                "GetQuorumStatus",
+                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(1).build());
+        Cli.Result result = drain("w-1", "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).contains("peer w-1: changed, revision 7").contains("draining");
+        assertThat(result.err()).contains("omnirelay mesh peers drain w-1 --complete");
+
+        registry.on(
+                "GetQuorumStatus",
+                q -> GetQuorumStatusResponse.newBuilder().setFeatureLevel(2).build());
+        assertThat(drain("w-1", "--yes").err()).contains("from feature level 2 on");
+    }
+
+    @Test
+    void fleet_isDrainedAndTakenBackInBatches() throws Exception {
+        Path seen = directory.resolve("seen");
+        Cli.Result result = drain(
+                "--selector",
+                "zone=a",
+                "--max-unavailable",
+                "2",
+                "--exec",
+                "echo \"up $OMNIRELAY_PEER\"; echo \"$OMNIRELAY_PEER\" >> " + seen,
+                "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(Files.readAllLines(seen)).containsExactlyInAnyOrder("w-1", "w-2", "w-3");
+        assertThat(result.err())
+                .contains("left alone: w-5")
+                .contains("w-1: up w-1")
+                .contains("back in service: w-3");
+        // With the one that was out of service before.
+        assertThat(fleet.outMost()).isEqualTo(3);
+        assertThat(List.of(fleet.state("w-1"), fleet.state("w-2"), fleet.state("w-3"), fleet.state("w-5")))
+                .containsExactly("ACTIVE", "ACTIVE", "ACTIVE", "DRAINED");
+    }
+
+    @Test
+    void fleet_whoseCommandFails_stops_andGoesOnWhereItWas() throws Exception {
+        Path seen = directory.resolve("seen");
+        String command = "echo \"$OMNIRELAY_PEER\" >> " + seen + "; [ \"$OMNIRELAY_PEER\" != w-2 ] || [ -e "
+                + directory.resolve("mended") + " ]";
+        Cli.Result failed = drain("-l", "zone=a", "--exec", command, "--yes");
+        assertThat(failed.exitCode()).isEqualTo(6);
+        assertThat(failed.err()).contains("w-2 (exit code 1)").contains("--run 1");
+        assertThat(fleet.state("w-2")).isEqualTo("DRAINED");
+        assertThat(fleet.state("w-3")).isEqualTo("ACTIVE");
+
+        Files.createFile(directory.resolve("mended"));
+        Cli.Result went = drain("-l", "zone=a", "--exec", command, "--yes", "--run", "1");
+        assertThat(went.exitCode()).as(went.err()).isZero();
+        assertThat(Files.readAllLines(seen)).containsExactly("w-1", "w-2", "w-2", "w-3");
+        assertThat(fleet.state("w-2")).isEqualTo("ACTIVE");
+    }
+
+    @Test
+    void fleet_withAPerson_asksBeforePeersServeAgain() {
+        Cli.Result result =
+                cli.typing("\n").run("mesh", "peers", "drain", "-l", "zone=b", "--max-unavailable", "1", "--yes");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.err()).contains("Press Enter when w-4 may serve again");
+        assertThat(fleet.state("w-4")).isEqualTo("ACTIVE");
+    }
+
+    @Test
+    void fleet_withoutBatches_staysDrained() {
+        fleet.with("w-6", "a", PEER_ADMIN_STATE_CORDONED, 1);
+        Cli.Result result = drain("-l", "zone=a", "--yes", "-o", "name");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out()).isEqualTo("w-1\nw-2\nw-3\nw-5\nw-6\n");
+        assertThat(fleet.state("w-6")).isEqualTo("DRAINED");
+    }
+
+    @Test
+    void fleet_dryRun_changesNothing() {
+        Cli.Result result = drain("-l", "zone=a", "--max-unavailable", "2", "--dry-run");
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        assertThat(result.out().lines())
+                .containsExactly(
+                        "dry run, would drain and take back w-1, w-2", "dry run, would drain and take back w-3");
+        assertThat(fleet.state("w-1")).isEqualTo("ACTIVE");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'--yes',--selector",
+        "'w-1 -l zone=a --yes',either a peer or --selector",
+        "'w-1 --max-unavailable 2 --yes',--selector",
+        "'-l zone=a --max-unavailable 2 --yes',--exec",
+        "'-l zone=a --complete --yes',--complete",
+        "'-l zone=a --request-id x --yes',one change",
+        "'-l zone=a --exec true --then-wait --yes',either --exec or --then-wait"
+    })
+    void contradictions_areRefused(String arguments, String expected) {
+        Cli.Result result = drain(arguments.split(" "));
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(2);
+        assertThat(result.err()).contains(expected);
+        assertThat(registry.calls()).isEmpty();
+    }
+
+    @Test
+    void fleet_thatNobodyFits_isNotFound() {
+        assertThat(drain("-l", "zone=nowhere", "--yes").exitCode()).isEqualTo(4);
+    }
+
+    @Test
+    void drain_interrupted_goesOn_andSaysSo() throws Exception {
+        fleet.stuck();
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "io.omnirelay.cli.Main",
+                        "mesh",
+                        "peers",
+                        "drain",
+                        "w-1",
+                        "--yes",
+                        "--context",
+                        registry.context().toString())
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        try (BufferedReader err = process.errorReader()) {
+            String line = err.readLine();
+            while (line != null && !line.contains("draining w-1 [")) {
+                line = err.readLine();
+            }
+            assertThat(line).as("the line of progress").isNotNull();
+            // Unlike Process.destroy, this leaves its output open.
+            process.toHandle().destroy();
+            assertThat(err.lines()).anyMatch(text -> text.contains("The drain of w-1 goes on"));
+            assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
+            assertThat(process.exitValue()).isEqualTo(130);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

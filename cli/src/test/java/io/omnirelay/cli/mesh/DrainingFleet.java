@@ -1,0 +1,174 @@
+package io.omnirelay.cli.mesh;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.DrainPeerRequest;
+import io.meshkit.v1.GetPeerRequest;
+import io.meshkit.v1.GetPeerResponse;
+import io.meshkit.v1.ListAuditHeadsRequest;
+import io.meshkit.v1.ListAuditResponse;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListPeersResponse;
+import io.meshkit.v1.ListRebalanceStatusResponse;
+import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.ListShardsResponse;
+import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.RebalanceStatus;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.ResumePeerRequest;
+import io.meshkit.v1.Shard;
+import io.omnirelay.cli.FakeRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Peers of a fake registry that hand over a shard whenever somebody looks. */
+final class DrainingFleet {
+    private final Map<String, Peer> peers = new TreeMap<>();
+    private final Map<String, Integer> shards = new TreeMap<>();
+    private final List<AuditEntry> journal = new ArrayList<>();
+
+    /** The largest number of peers that were out of service at one moment. */
+    private int outMost;
+
+    private boolean stuck;
+
+    DrainingFleet(FakeRegistry registry) {
+        registry.on("ListPeers", q -> list((ListPeersRequest) q));
+        registry.on("GetPeer", q -> get(((GetPeerRequest) q).getId()));
+        registry.on("DrainPeer", q -> drain((DrainPeerRequest) q));
+        registry.on("ResumePeer", q -> resume(((ResumePeerRequest) q).getId()));
+        registry.on("ListShards", q -> shards((ListShardsRequest) q));
+        registry.on(
+                "ListRebalanceStatus",
+                q -> ListRebalanceStatusResponse.newBuilder()
+                        .addStatuses(RebalanceStatus.newBuilder().setDetail("no node can take them"))
+                        .build());
+        registry.on("ListAuditHeads", q -> journal((ListAuditHeadsRequest) q));
+    }
+
+    synchronized DrainingFleet with(String id, String zone, PeerAdminState state, int count) {
+        peers.put(
+                id,
+                Peer.newBuilder()
+                        .setId(id)
+                        .setZone(zone)
+                        .setStatus(PeerStatus.PEER_STATUS_ALIVE)
+                        .setAdminState(state)
+                        .build());
+        shards.put(id, count);
+        return this;
+    }
+
+    /** From now on nobody lets go of anything. */
+    synchronized DrainingFleet stuck() {
+        stuck = true;
+        return this;
+    }
+
+    synchronized String state(String id) {
+        return peers.get(id).getAdminState().name().substring("PEER_ADMIN_STATE_".length());
+    }
+
+    synchronized int outMost() {
+        return outMost;
+    }
+
+    private synchronized ListPeersResponse list(ListPeersRequest request) {
+        peers.keySet().forEach(this::handOver);
+        return ListPeersResponse.newBuilder()
+                .addAllPeers(peers.values().stream()
+                        .filter(peer -> request.getAdminStatesCount() == 0
+                                || request.getAdminStatesList().contains(peer.getAdminState()))
+                        .toList())
+                .build();
+    }
+
+    private synchronized GetPeerResponse get(String id) {
+        handOver(id);
+        return GetPeerResponse.newBuilder().setPeer(peers.get(id)).build();
+    }
+
+    private void handOver(String id) {
+        Peer peer = peers.get(id);
+        if (peer.getHandsOver() && !stuck && shards.merge(id, -1, Integer::sum) < 0) {
+            peers.put(
+                    id,
+                    peer.toBuilder()
+                            .setAdminState(PeerAdminState.PEER_ADMIN_STATE_DRAINED)
+                            .clearHandsOver()
+                            .build());
+        }
+    }
+
+    private synchronized PeerMutationResponse drain(DrainPeerRequest request) {
+        Peer peer = peers.get(request.getId());
+        if (peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
+            throw RegistryException.of(ErrorCode.PRECONDITION_FAILED, "peer is DRAINED", "resume it first");
+        }
+        return change(
+                "DrainPeer",
+                peer.toBuilder()
+                        .setAdminState(PeerAdminState.PEER_ADMIN_STATE_DRAINING)
+                        .setHandsOver(request.getHandOver())
+                        .build(),
+                request.getOptions().getDryRun());
+    }
+
+    private synchronized PeerMutationResponse resume(String id) {
+        return change(
+                "ResumePeer",
+                peers.get(id).toBuilder()
+                        .setAdminState(PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
+                        .build(),
+                false);
+    }
+
+    private PeerMutationResponse change(String verb, Peer after, boolean dryRun) {
+        MutationResult.Builder result = MutationResult.newBuilder().setChanged(true);
+        if (dryRun) {
+            return PeerMutationResponse.newBuilder()
+                    .setPeer(after)
+                    .setResult(result.setDryRun(true))
+                    .build();
+        }
+        peers.put(after.getId(), after);
+        outMost = Math.max(outMost, (int) peers.values().stream()
+                .filter(peer -> peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
+                .count());
+        journal.add(AuditEntry.newBuilder()
+                .setRevision(journal.size() + 1)
+                .setVerb(verb)
+                .addChanges(RecordChange.newBuilder().setKind("peer").setName(after.getId()))
+                .build());
+        return PeerMutationResponse.newBuilder()
+                .setPeer(after)
+                .setResult(result.setRevision(journal.size()))
+                .build();
+    }
+
+    /** The peer's, and one that it still works on though another shall own it. */
+    private synchronized ListShardsResponse shards(ListShardsRequest request) {
+        ListShardsResponse.Builder response = ListShardsResponse.newBuilder();
+        String owner = request.getOwnerNodeId();
+        for (int i = 0; i < (owner.isEmpty() ? 1 : shards.get(owner)); i++) {
+            response.addShards(Shard.newBuilder().setNamespace("orders").setShardId("s-" + i));
+        }
+        return response.build();
+    }
+
+    private synchronized ListAuditResponse journal(ListAuditHeadsRequest request) {
+        return ListAuditResponse.newBuilder()
+                .addAllEntries(journal.stream()
+                        .filter(entry -> entry.getRevision() >= request.getFromRevision()
+                                && entry.getVerb().equals(request.getVerb()))
+                        .toList())
+                .build();
+    }
+}

@@ -1,0 +1,328 @@
+package io.omnirelay.cli.mesh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.CreateClusterRequest;
+import io.meshkit.v1.GetConfigRequest;
+import io.meshkit.v1.GetConfigResponse;
+import io.meshkit.v1.GetPeerRequest;
+import io.meshkit.v1.GetPeerResponse;
+import io.meshkit.v1.LeavePeerRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.UpsertShardRequest;
+import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.DomainRegistry;
+import io.omnirelay.cli.FakeRegistry;
+import io.omnirelay.cli.Goldens;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Order(1)
+class ImportExportTest {
+    private static final String MESH = """
+            apiVersion: meshkit.io/v1
+            kind: Mesh
+            clusters:
+              - {id: us, region: us-east-1, dependencies: [eu], owners: [o]}
+              - id: eu
+                region: eu-central-1
+                state: active
+                failoverPolicy: {mode: FAILOVER_MODE_MANUAL, targets: [us], maxLag: "30s"}
+                owners: [o]
+            peers:
+              - {id: p-1, clusterId: eu, meshVersion: 1.10, wireVersions: [1, 2], meta: {labels: {on: yes}}}
+              - {id: p-2, clusterId: eu}
+            shards:
+              - {namespace: events, shardId: s-1, strategyId: ring, ownerNodeId: p-1, capacityHint: 1.5}
+            config:
+              - {name: mesh, document: {limits: {rps: 100}, on: true, name: "1.10"}}
+            """;
+
+    @TempDir
+    Path directory;
+
+    private DomainRegistry registry;
+    private Cli cli;
+    private Path file;
+
+    @BeforeEach
+    void start() throws Exception {
+        registry = new DomainRegistry(directory);
+        cli = registry.cli(directory);
+        file = Files.writeString(directory.resolve("mesh.yaml"), MESH);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        registry.close();
+    }
+
+    private List<String> changes() {
+        return registry.server().calls().stream()
+                .map(FakeRegistry.Call::method)
+                .filter(method -> !method.startsWith("Get") && !method.startsWith("List"))
+                .toList();
+    }
+
+    private Message held(Message getRequest) {
+        return registry.answer(getRequest);
+    }
+
+    private Peer peer(String id) {
+        return ((GetPeerResponse) held(GetPeerRequest.newBuilder().setId(id).build())).getPeer();
+    }
+
+    private Struct document(String name) {
+        return ((GetConfigResponse)
+                        held(GetConfigRequest.newBuilder().setName(name).build()))
+                .getConfig()
+                .getDocument();
+    }
+
+    private Cli.Result importing(String... more) {
+        String[] args = new String[3 + more.length];
+        args[0] = "mesh";
+        args[1] = "import";
+        args[2] = file.toString();
+        System.arraycopy(more, 0, args, 3, more.length);
+        return cli.run(args);
+    }
+
+    private String refused(String text) throws Exception {
+        Files.writeString(file, text);
+        Cli.Result result = importing();
+        assertThat(result.exitCode()).isEqualTo(2);
+        assertThat(registry.server().calls()).isEmpty();
+        return result.err();
+    }
+
+    @Test
+    void import_newRecords_areCreatedInOrderOfDependency() {
+        Cli.Result result = importing("--import-id", "i");
+        assertThat(result.err()).isEmpty();
+        assertThat(result.out()).isEqualTo("6 created, 0 changed, 0 unchanged, 0 failed, import id i\n");
+        assertThat(changes())
+                .containsExactly(
+                        "CreateCluster", "CreateCluster", "RegisterPeer", "RegisterPeer", "UpsertShard", "PatchConfig");
+        CreateClusterRequest first = (CreateClusterRequest)
+                registry.server().requests("CreateCluster").getFirst();
+        assertThat(first.getCluster().getId()).isEqualTo("eu");
+        assertThat(first.getOptions().getChangeTicket()).isEqualTo("import-i");
+        assertThat(first.getCluster().getFailoverPolicy().getMaxLag().getSeconds())
+                .isEqualTo(30);
+    }
+
+    @Test
+    void import_scalars_followTheirFieldsAndNotYaml() {
+        importing();
+        assertThat(peer("p-1").getMeshVersion()).isEqualTo("1.10");
+        assertThat(peer("p-1").getWireVersionsList()).containsExactly("1", "2");
+        assertThat(peer("p-1").getMeta().getLabelsMap()).containsExactly(Map.entry("on", "yes"));
+        assertThat(document("mesh").getFieldsOrThrow("name").getStringValue()).isEqualTo("1.10");
+        assertThat(document("mesh").getFieldsOrThrow("on").getBoolValue()).isTrue();
+    }
+
+    @Test
+    void import_again_changesNothing() {
+        importing();
+        assertThat(importing("--json").out()).contains("\"unchanged\": 6").contains("\"created\": 0");
+        assertThat(changes()).hasSize(6);
+    }
+
+    @Test
+    void import_underTheSameId_usesTheSameRequestIds() {
+        registry.server().on("UpsertShard", request -> {
+            throw RegistryException.of(ErrorCode.FORBIDDEN, "not now", "");
+        });
+        importing("--import-id", "same");
+        importing("--import-id", "same");
+        importing("--import-id", "other");
+        List<String> ids = registry.server().requests("UpsertShard").stream()
+                .map(request -> ((UpsertShardRequest) request).getOptions().getRequestId())
+                .toList();
+        assertThat(ids.get(1)).isEqualTo(ids.get(0));
+        assertThat(ids.get(2)).isNotEqualTo(ids.get(0));
+    }
+
+    @Test
+    void import_existingThatDiffers_failsSkipsOrUpdates_whateverItsKind() throws Exception {
+        importing();
+        Files.writeString(
+                file,
+                MESH.replace("region: us-east-1", "region: us-west-1")
+                        .replace("meshVersion: 1.10", "meshVersion: 2.0")
+                        .replace("capacityHint: 1.5", "capacityHint: 2.5")
+                        .replace("limits: {rps: 100}, ", ""));
+        Cli.Result failed = importing();
+        assertThat(failed.exitCode()).isEqualTo(ErrorCode.ALREADY_EXISTS.exitCode());
+        assertThat(failed.out())
+                .contains("2 unchanged, 4 failed")
+                .contains("failed: cluster us: ALREADY_EXISTS: it exists, and differs in region")
+                .contains("failed: peer p-1: ALREADY_EXISTS: it exists, and differs in meshVersion")
+                .contains("failed: shard events/s-1: ALREADY_EXISTS: it exists, and differs in capacityHint")
+                .contains("failed: config mesh: ALREADY_EXISTS: it exists, and differs in document.limits.rps");
+        assertThat(importing("--skip-existing").out()).contains("2 unchanged, 4 skipped, 0 failed");
+        assertThat(changes()).hasSize(6);
+
+        assertThat(importing("--upsert").out()).contains("4 changed, 2 unchanged, 0 failed");
+        assertThat(peer("p-1").getMeshVersion()).isEqualTo("2.0");
+        assertThat(document("mesh").getFieldsMap()).doesNotContainKey("limits");
+    }
+
+    /** A peer that has left, and is described as the file says, would come back by being registered. */
+    @Test
+    void import_skipExisting_leavesEvenWhatCreatingWouldChange() {
+        importing();
+        registry.answer(LeavePeerRequest.newBuilder().setId("p-2").build());
+        importing("--skip-existing");
+        assertThat(peer("p-2").getStatus()).isEqualTo(PeerStatus.PEER_STATUS_LEFT);
+    }
+
+    @Test
+    void import_dryRun_showsAndChangesNothing() {
+        assertThat(importing("--dry-run", "--import-id", "i").out()).isEqualTo("""
+                        + cluster eu
+                        + cluster us
+                        + peer p-1
+                        + peer p-2
+                        + shard events/s-1
+                        + config mesh
+                        would be: 6 created, 0 changed, 0 unchanged, 0 failed, import id i
+                        """);
+        importing();
+        assertThat(importing("--dry-run", "--import-id", "i").out())
+                .isEqualTo("would be: 0 created, 0 changed, 6 unchanged, 0 failed, import id i\n");
+    }
+
+    @Test
+    void import_withoutAQuorum_givesUpAndSaysHowToGoOn() throws Exception {
+        StringBuilder many = new StringBuilder("apiVersion: meshkit.io/v1\nkind: Mesh\npeers:\n");
+        for (int i = 0; i < 2_000; i++) {
+            many.append("  - {id: p-").append(i).append("}\n");
+        }
+        Files.writeString(file, many);
+        AtomicInteger registered = new AtomicInteger();
+        registry.server().on("RegisterPeer", request -> {
+            if (registered.incrementAndGet() > 100) {
+                throw RegistryException.of(ErrorCode.NO_QUORUM, "nobody answers", "");
+            }
+            return registry.answer(request);
+        });
+        Cli.Result broken = importing("--import-id", "i", "--timeout", "500ms");
+        assertThat(broken.exitCode()).isEqualTo(ErrorCode.NO_QUORUM.exitCode());
+        assertThat(broken.out()).contains("100 created").contains("not tried");
+        assertThat(broken.err()).contains("repeat the command with --import-id i");
+        assertThat(registered.get()).isLessThan(1_000);
+
+        registry.server().on("RegisterPeer", registry::answer);
+        assertThat(importing("--import-id", "i").out()).contains("1900 created, 0 changed, 100 unchanged, 0 failed");
+    }
+
+    @Test
+    void import_malformed_namesLineAndColumn() throws Exception {
+        assertThat(refused("apiVersion: meshkit.io/v1\nkind: Mesh\npeers: [{id: a\n"))
+                .contains("mesh.yaml: line 4, column 1: malformed");
+        assertThat(refused("{\"apiVersion\": \"meshkit.io/v1\",\n \"kind\": \"Mesh\",,}"))
+                .contains("line 2");
+    }
+
+    @Test
+    void import_faults_areAllNamedWithTheirPlace() throws Exception {
+        assertThat(refused("""
+                        apiVersion: meshkit.io/v1
+                        kind: Mesh
+                        piers: []
+                        clusters: [{id: a, state: sleepy}]
+                        peers:
+                          - {id: p, zoen: z}
+                          - {id: p}
+                          - {role: gateway}
+                          - {id: q, endpoints: grpc, health: {pending: 1.5}}
+                        """))
+                .contains("7 faults")
+                .contains("line 3, column 1: piers: unknown field; did you mean peers?")
+                .contains("line 4, column 27: clusters[0].state: 'sleepy' is no ClusterState. One of: active")
+                .contains("line 6, column 13: peers[0].zoen: unknown field; did you mean zone?")
+                .contains("line 7, column 5: peers[1]: 'p' is already on line 6")
+                .contains("line 8, column 5: peers[2]: id is missing")
+                .contains("peers[3].endpoints: must be a list")
+                .contains("peers[3].health.pending: '1.5' is no int64");
+    }
+
+    @Test
+    void import_wrongKind_isNamed() throws Exception {
+        assertThat(refused("kind: Meshes\n")).contains("apiVersion: is missing").contains("kind: must be Mesh");
+    }
+
+    @Test
+    void import_circleOfDependencies_isNamed() throws Exception {
+        assertThat(refused("apiVersion: meshkit.io/v1\nkind: Mesh\nclusters:\n"
+                        + "  - {id: a, dependencies: [b]}\n  - {id: b, dependencies: [a]}\n"))
+                .contains("circle");
+    }
+
+    @Test
+    void import_missingFile_exits2() {
+        assertThat(cli.run("mesh", "import", "none.yaml").exitCode()).isEqualTo(2);
+    }
+
+    @Test
+    void export_yamlAndJson_importAsUnchanged() throws Exception {
+        importing();
+        for (String format : List.of("yaml", "json")) {
+            Path exported = directory.resolve("exported." + format);
+            assertThat(cli.run("mesh", "export", "--output", format, "-o", exported.toString())
+                            .exitCode())
+                    .isZero();
+            Cli.Result again = cli.run("mesh", "import", exported.toString(), "--import-id", "i");
+            assertThat(again.out()).isEqualTo("0 created, 0 changed, 6 unchanged, 0 failed, import id i\n");
+            assertThat(Files.readString(exported)).doesNotContain("modRevision");
+        }
+    }
+
+    @Test
+    void import_clusterThatIsDrained_isCreatedFirst_andDrainedLast() throws Exception {
+        Files.writeString(file, """
+                apiVersion: meshkit.io/v1
+                kind: Mesh
+                clusters:
+                  - {id: west, region: eu-west, state: maintenance, owners: [ops]}
+                peers:
+                  - {id: worker, clusterId: west}
+                """);
+        assertThat(importing().exitCode()).isZero();
+        assertThat(changes()).containsExactly("CreateCluster", "RegisterPeer", "UpdateCluster", "UpdateCluster");
+        assertThat(importing().out()).contains("2 unchanged");
+    }
+
+    @Test
+    void export_thatFails_leavesTheFormerFile() throws Exception {
+        Path backup = Files.writeString(directory.resolve("backup.yaml"), "of yesterday");
+        registry.server().on("ListShards", q -> {
+            throw RegistryException.of(ErrorCode.NO_QUORUM, "gone", "");
+        });
+        assertThat(cli.run("mesh", "export", "-o", backup.toString()).exitCode())
+                .isEqualTo(ErrorCode.NO_QUORUM.exitCode());
+        assertThat(backup).hasContent("of yesterday");
+        assertThat(directory.toFile().list()).noneMatch(name -> name.contains(".new-"));
+    }
+
+    @Test
+    void export_yaml() {
+        importing();
+        Goldens.check("export.yaml", cli.run("mesh", "export").out());
+    }
+}

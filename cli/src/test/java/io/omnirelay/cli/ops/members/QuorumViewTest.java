@@ -1,0 +1,94 @@
+package io.omnirelay.cli.ops.members;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.QuorumMember;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class QuorumViewTest {
+
+    private static Seen ready(String node, String leader, long term, long committed, String... members) {
+        return new Seen(node, true, status(leader, term, committed, true, members), null);
+    }
+
+    private static GetQuorumStatusResponse status(
+            String leader, long term, long committed, boolean ready, String... members) {
+        return GetQuorumStatusResponse.newBuilder()
+                .setLeader(leader)
+                .setTerm(term)
+                .setCommittedIndex(committed)
+                .setReady(ready)
+                .addAllMembers(Stream.of(members)
+                        .map(member -> QuorumMember.newBuilder()
+                                .setNode(member.replace("*", ""))
+                                .setMembership(member.endsWith("*") ? "listener" : "follower")
+                                .build())
+                        .toList())
+                .build();
+    }
+
+    private static Seen silent(String node, boolean named) {
+        return new Seen(node, named, null, null);
+    }
+
+    private static QuorumView view(Seen... nodes) {
+        return new QuorumView(List.of(nodes), Set.of());
+    }
+
+    @Test
+    void members_areTheLeaders_elseOfWhoCommittedMost() {
+        Seen old = ready("node-1", "node-3", 3, 900, "node-1", "node-2", "node-3");
+        Seen leader = ready("node-2", "node-2", 4, 20, "node-1", "node-2", "node-4");
+
+        assertThat(view(old, leader).members())
+                .extracting(QuorumMember::getNode)
+                .containsExactly("node-1", "node-2", "node-4");
+        assertThat(view(ready("node-1", "", 4, 7, "a"), ready("node-2", "", 4, 8, "b"))
+                        .members())
+                .extracting(QuorumMember::getNode)
+                .containsExactly("b");
+    }
+
+    @Test
+    void ready_countsTheMembersOfNow() {
+        String[] members = {"node-1", "node-2", "node-4"};
+        Seen one = ready("node-1", "node-4", 4, 20, members);
+        Seen four = new Seen("node-4", false, status("node-4", 4, 20, true, members), null);
+
+        assertThat(view(one, silent("node-2", true), four).ready()).isTrue();
+        assertThat(view(one, silent("node-2", true), silent("node-4", false)).ready())
+                .isFalse();
+    }
+
+    @Test
+    void ready_holdsNothingAgainstAnUnnamedMemberThatOnlyThisMachineCannotReach() {
+        Seen one = ready("node-1", "node-2", 4, 20, "node-1", "node-2", "node-3");
+
+        assertThat(view(one, silent("node-2", false), silent("node-3", false)).ready())
+                .isTrue();
+    }
+
+    @Test
+    void listeners_haveNoVote() {
+        Seen one = ready("node-1", "node-1", 4, 20, "node-1", "node-2*");
+
+        QuorumView view = view(one, silent("node-2", true));
+        assertThat(view.voters()).isEqualTo(1);
+        assertThat(view.ready()).isTrue();
+        assertThat(view.allReady()).isFalse();
+    }
+
+    @Test
+    void withoutAnyAnswer_theNamedOnesCount() {
+        QuorumView view = view(silent("node-1", true), silent("node-2", true), silent("node-3", true));
+
+        assertThat(view.voters()).isEqualTo(3);
+        assertThat(view.ready()).isFalse();
+        assertThat(view.hasMember("node-1")).isFalse();
+    }
+}

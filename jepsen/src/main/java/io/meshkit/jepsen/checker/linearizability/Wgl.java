@@ -1,0 +1,156 @@
+package io.meshkit.jepsen.checker.linearizability;
+
+import io.meshkit.jepsen.checker.Budget;
+import io.meshkit.jepsen.checker.Verdict;
+import io.meshkit.jepsen.history.EventType;
+import io.meshkit.jepsen.history.Operation;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Searches for an order of one key's operations that respects real time and that the model allows.
+ *
+ * <p>The search of Wing and Gong with Lowe's improvements: go through the calls and returns in real-time order; any
+ * call before the first return may come next. If the model accepts it, remove it from the list and start again; at a
+ * return whose call is still in the list, undo the last choice. Never continue twice from the same set of removed
+ * operations in the same state.
+ *
+ * <p>An operation of unknown outcome has no return: it may take effect at any time after its call, or never. The search
+ * skips orders in which such an operation makes no difference, because the same order without it is searched too.
+ * Otherwise, n of them would cost 2ⁿ steps.
+ *
+ * <p>Thread: one. Source: G. Lowe, Testing for linearizability, 2017.
+ */
+final class Wgl<S> {
+    /** The approximate size of one remembered configuration: headers, references and the table slot. */
+    private static final long CONFIGURATION_BYTES = 112;
+
+    private record Lifted<S>(Entry call, S stateBefore) {}
+
+    private final Model<S> model;
+    private final Budget budget;
+    private final List<Operation> operations;
+    private final Entry head;
+    private final OperationSet lifted;
+    private final Deque<Lifted<S>> choices = new ArrayDeque<>();
+    private final Set<Configuration> seen = new HashSet<>();
+    private final long configurationBytes;
+    private List<Operation> longest = List.of();
+    private @Nullable Operation stuckAt;
+    private long steps;
+
+    private Wgl(Model<S> model, List<Operation> operations, Budget budget) {
+        this.model = model;
+        this.budget = budget;
+        this.operations = operations;
+        this.head = Entry.list(operations);
+        this.lifted = new OperationSet(operations.size());
+        this.configurationBytes = CONFIGURATION_BYTES + lifted.sizeBytes();
+    }
+
+    /** @param all operations of one key, with any outcome; all known to the model */
+    static <S> Linearization check(Model<S> model, List<Operation> all, Budget budget) {
+        List<Operation> relevant = new ArrayList<>();
+        for (Operation operation : all) {
+            boolean hadEffect = operation.outcome() == EventType.OK;
+            boolean mayHaveHad = operation.outcome() == EventType.INFO && model.changes(operation);
+            if (hadEffect || mayHaveHad) {
+                relevant.add(operation);
+            }
+        }
+        return new Wgl<>(model, relevant, budget).search();
+    }
+
+    private Linearization search() {
+        long required = operations.stream()
+                .filter(each -> each.ret() != Operation.NEVER)
+                .count();
+        S state = model.initial();
+        Entry entry = head.next;
+        while (required > 0) {
+            if (entry == null) {
+                throw new IllegalStateException("a required operation has no return in the list");
+            }
+            if (entry.isCall()) {
+                if (isOverBudget()) {
+                    return result(Verdict.UNKNOWN, "the budget ran out after " + steps + " steps");
+                }
+                S next = tried(state, entry);
+                if (next == null) {
+                    entry = entry.next;
+                    continue;
+                }
+                choices.push(new Lifted<>(entry, state));
+                required -= entry.isRequired() ? 1 : 0;
+                entry.lift();
+                state = next;
+                entry = head.next;
+            } else {
+                rememberLongest(entry);
+                Lifted<S> choice = choices.poll();
+                if (choice == null) {
+                    return result(Verdict.INVALID, "no order explains it");
+                }
+                lifted.remove(choice.call.id);
+                choice.call.unlift();
+                required += choice.call.isRequired() ? 1 : 0;
+                state = choice.stateBefore;
+                entry = choice.call.next;
+            }
+        }
+        longest = order();
+        return result(Verdict.VALID, operations.size() + " operations have an order");
+    }
+
+    /** Removes the operation and returns the state after it; null if the model forbids it or the search has been there. */
+    private @Nullable S tried(S state, Entry call) {
+        steps++;
+        S next = model.step(state, operations.get(call.id));
+        if (next == null || (!call.isRequired() && next.equals(state)) || hidesLastChoice(call, next)) {
+            return null;
+        }
+        lifted.add(call.id);
+        if (seen.add(new Configuration(lifted.copy(), next))) {
+            return next;
+        }
+        lifted.remove(call.id);
+        return null;
+    }
+
+    /** Whether the last choice was optional, and the operation would have the same result without it. */
+    private boolean hidesLastChoice(Entry call, S next) {
+        Lifted<S> last = choices.peek();
+        return last != null
+                && !last.call.isRequired()
+                && next.equals(model.step(last.stateBefore, operations.get(call.id)));
+    }
+
+    private boolean isOverBudget() {
+        return steps >= budget.stepsMax() || seen.size() * configurationBytes >= budget.cacheBytesMax();
+    }
+
+    private void rememberLongest(Entry unexplained) {
+        if (stuckAt == null || choices.size() > longest.size()) {
+            longest = order();
+            stuckAt = operations.get(unexplained.id);
+        }
+    }
+
+    private List<Operation> order() {
+        List<Operation> order = new ArrayList<>();
+        choices.descendingIterator().forEachRemaining(choice -> order.add(operations.get(choice.call.id)));
+        return order;
+    }
+
+    private Linearization result(Verdict verdict, String reason) {
+        return new Linearization(verdict, reason, longest, verdict == Verdict.INVALID ? stuckAt : null, steps);
+    }
+
+    /** A configuration that the search has visited. */
+    private record Configuration(OperationSet lifted, Object state) {}
+}

@@ -1,0 +1,183 @@
+package io.meshkit.jepsen.checker.regions;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Members;
+import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.History;
+import io.meshkit.jepsen.history.HistoryException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the regions of a history have written, as a tree: each change names the position before it. The branch that leads to the
+ * greatest position has survived. So what was lost is known from the audit logs, without asking the regions for it.
+ */
+final class Mirror {
+    record Position(long epoch, long sequence) implements Comparable<Position> {
+        static Position of(@Nullable JsonElement json) {
+            if (json instanceof JsonArray pair
+                    && pair.size() == 2
+                    && pair.asList().stream().allMatch(Members::isNumber)) {
+                return new Position(pair.get(0).getAsLong(), pair.get(1).getAsLong());
+            }
+            throw new HistoryException("a position must be [epoch, sequence]: " + json);
+        }
+
+        @Override
+        public int compareTo(Position other) {
+            return epoch == other.epoch ? Long.compare(sequence, other.sequence) : Long.compare(epoch, other.epoch);
+        }
+
+        @Override
+        public String toString() {
+            return epoch + "/" + sequence;
+        }
+    }
+
+    /** Equal in all regions that have it. */
+    record Change(String origin, Position before, Position after, String request, List<JsonObject> writes) {
+        static Change of(JsonObject json) {
+            Change change = new Change(
+                    Members.text(json, "origin"),
+                    Position.of(json.get("before")),
+                    Position.of(json.get("after")),
+                    Members.text(json, "request"),
+                    objects(json.get("changes")));
+            if (change.after.compareTo(change.before) <= 0) {
+                throw new HistoryException("a change must lead to a greater position: " + json);
+            }
+            return change;
+        }
+
+        @Override
+        public String toString() {
+            return request + " of " + origin + " at " + after + " " + writes;
+        }
+    }
+
+    /** @param change null: the region has rejoined, and copies all records */
+    record Row(Event event, long revision, @Nullable Change change) {}
+
+    /** @param command the last before it; null for the first primary */
+    record Promotion(Event event, @Nullable Event command, String region, long epoch, boolean forced) {}
+
+    final Map<String, List<Row>> logs = new TreeMap<>();
+    final NavigableMap<Long, Promotion> promotions = new TreeMap<>();
+    /** As the region of their origin has them. */
+    final NavigableMap<Position, Change> written = new TreeMap<>();
+
+    private final List<Event> notes;
+    private final Map<String, List<Change>> byRequest = new HashMap<>();
+    private final Map<Position, Event> toldBy = new HashMap<>();
+    private final Set<Position> survived = new HashSet<>();
+
+    Mirror(History history) {
+        notes = history.events().stream()
+                .filter(event -> event.process().equals("regions"))
+                .toList();
+        Event command = null;
+        for (Event event : notes) {
+            switch (event.f()) {
+                case "log" -> read(event);
+                case "promote" -> command = event;
+                case "promoted" -> {
+                    JsonObject value = Members.object(event.value());
+                    long epoch = Members.number(value, "epoch");
+                    promotions.putIfAbsent(
+                            epoch,
+                            new Promotion(
+                                    event,
+                                    command,
+                                    region(event),
+                                    epoch,
+                                    new JsonPrimitive(true).equals(value.get("forced"))));
+                }
+                default -> {}
+            }
+        }
+        upTo(end()).forEach(change -> survived.add(change.after()));
+    }
+
+    private void read(Event event) {
+        for (JsonObject entry : objects(event.value())) {
+            Change change = entry.has("origin") ? Change.of(entry) : null;
+            logs.computeIfAbsent(region(event), any -> new ArrayList<>())
+                    .add(new Row(event, Members.number(entry, "rev"), change));
+            if (change != null
+                    && change.origin().equals(region(event))
+                    && written.putIfAbsent(change.after(), change) == null) {
+                toldBy.put(change.after(), event);
+                byRequest
+                        .computeIfAbsent(change.request(), any -> new ArrayList<>())
+                        .add(change);
+            }
+        }
+    }
+
+    static String region(Event event) {
+        return String.valueOf(event.key());
+    }
+
+    static List<JsonObject> objects(@Nullable JsonElement json) {
+        if (json instanceof JsonArray array) {
+            return array.asList().stream().map(Members::object).toList();
+        }
+        throw new HistoryException("must be an array: " + json);
+    }
+
+    /** The changes that an event {@code lost} lists. */
+    static List<Change> listed(Event lost) {
+        return objects(Members.object(lost.value()).get("entries")).stream()
+                .map(Change::of)
+                .toList();
+    }
+
+    List<Event> notes(String f) {
+        return notes.stream().filter(event -> event.f().equals(f)).toList();
+    }
+
+    Position end() {
+        return written.isEmpty() ? new Position(0, 0) : written.lastKey();
+    }
+
+    /** What leads to the position, oldest first. */
+    List<Change> upTo(Position position) {
+        List<Change> line = new ArrayList<>();
+        for (Change change = written.get(position); change != null; change = written.get(change.before())) {
+            line.add(change);
+        }
+        return line.reversed();
+    }
+
+    /** More than one if the first was lost and the client has tried again. */
+    List<Change> effects(Attempt attempt) {
+        return byRequest.getOrDefault(attempt.text("idem"), List.of());
+    }
+
+    boolean hasSurvived(Change change) {
+        return survived.contains(change.after());
+    }
+
+    /** Whether its epoch was ended by force. */
+    boolean mayBeLost(Change change) {
+        Map.Entry<Long, Promotion> next = promotions.higherEntry(change.after().epoch());
+        return next != null && next.getValue().forced();
+    }
+
+    /** The part of a log that has a written change. */
+    List<Event> events(Change change) {
+        return List.of(Objects.requireNonNull(toldBy.get(change.after())));
+    }
+}

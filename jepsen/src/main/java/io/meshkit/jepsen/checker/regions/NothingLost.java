@@ -1,0 +1,56 @@
+package io.meshkit.jepsen.checker.regions;
+
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.Members;
+import io.meshkit.jepsen.checker.regions.Mirror.Change;
+import io.meshkit.jepsen.history.History;
+import java.util.List;
+
+/** Only a forced failover loses anything. An acknowledged write was made, a refused one was not, and none survives twice. */
+public final class NothingLost implements Checker {
+    private static final String JUDGED = "acknowledged writes";
+
+    @Override
+    public String name() {
+        return "planned-loses-nothing";
+    }
+
+    @Override
+    public Judgement check(History history) {
+        Findings findings = new Findings(name());
+        Mirror mirror = new Mirror(history);
+        if (mirror.logs.isEmpty()) {
+            return findings.judge(JUDGED);
+        }
+        for (Change change : mirror.written.values()) {
+            if (!mirror.hasSurvived(change) && !mirror.mayBeLost(change)) {
+                findings.violation(
+                        "a change was lost without a forced failover",
+                        mirror.events(change),
+                        change + " does not lead to " + mirror.end());
+            }
+        }
+        for (Attempt attempt : Attempt.of(history)) {
+            List<Change> effects = mirror.effects(attempt);
+            findings.count(JUDGED, attempt.isOk() ? 1 : 0);
+            if (attempt.isOkWithChange() && effects.stream().noneMatch(change -> isAsAsked(change, attempt))) {
+                findings.violation(
+                        "an acknowledged write is in no region's log", attempt.events(), "under its id: " + effects);
+            } else if (attempt.isFail() && !effects.isEmpty()) {
+                findings.violation("a refused write was made", attempt.events(), effects.toString());
+            } else if (effects.stream().filter(mirror::hasSurvived).count() > 1) {
+                findings.violation("a write was made twice", attempt.events(), effects.toString());
+            }
+        }
+        return findings.judge(JUDGED);
+    }
+
+    private static boolean isAsAsked(Change change, Attempt attempt) {
+        return change.writes().stream()
+                .anyMatch(write -> Members.text(write, "key").equals(attempt.key())
+                        && attempt.asked().equals(write.get("value")));
+    }
+}

@@ -1,0 +1,72 @@
+package io.meshkit.jepsen.checker.regions;
+
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.Members;
+import io.meshkit.jepsen.checker.regions.Mirror.Change;
+import io.meshkit.jepsen.checker.regions.Mirror.Promotion;
+import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.History;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * Epochs grow, only an epoch's primary writes under it, and a write that begins after a promotion is not taken under an earlier
+ * epoch. A primary that was replaced by force takes writes until it hears of that: each of them must be among its listed losses.
+ */
+public final class OldEpochs implements Checker {
+    private static final String JUDGED = "accepted writes";
+
+    @Override
+    public String name() {
+        return "old-epochs-refused";
+    }
+
+    @Override
+    public Judgement check(History history) {
+        Findings findings = new Findings(name());
+        Mirror mirror = new Mirror(history);
+        long newest = 0;
+        for (Event promoted : mirror.notes("promoted")) {
+            long epoch = Members.number(Members.object(promoted.value()), "epoch");
+            if (epoch <= newest) {
+                findings.violation(
+                        "an epoch has not grown", List.of(promoted), "there was epoch " + newest + " before");
+            }
+            newest = epoch;
+        }
+        Set<Change> listed = new HashSet<>();
+        mirror.notes("lost").forEach(lost -> listed.addAll(Mirror.listed(lost)));
+        for (Attempt attempt : Attempt.of(history)) {
+            mirror.effects(attempt)
+                    .forEach(change -> judge(findings, mirror, attempt, change, listed.contains(change)));
+        }
+        return findings.judge(JUDGED);
+    }
+
+    private static void judge(Findings findings, Mirror mirror, Attempt attempt, Change change, boolean listed) {
+        findings.count(JUDGED, 1);
+        Promotion own = mirror.promotions.get(change.after().epoch());
+        if (own == null || !own.region().equals(change.origin())) {
+            findings.violation(
+                    "a region wrote under an epoch that is not its own", attempt.events(), change.toString());
+            return;
+        }
+        Map.Entry<Long, Promotion> next = mirror.promotions.higherEntry(own.epoch());
+        if (next == null || attempt.invoke().index() < next.getValue().event().index()) {
+            return;
+        }
+        if (next.getValue().forced() && listed) {
+            findings.count("taken by a primary that was cut off, and listed", 1);
+        } else {
+            findings.violation(
+                    "a write was accepted under an old epoch",
+                    List.of(next.getValue().event(), attempt.invoke()),
+                    change + " began after epoch " + next.getKey());
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.meshkit.jepsen.checker.regions;
+
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.Shown;
+import io.meshkit.jepsen.checker.regions.Mirror.Promotion;
+import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.History;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * After each failover the one unchanged client writes under the new epoch. The evidence says how soon: of a planned failover the
+ * longest time without an acknowledgement, of a forced one the time from the command. It sets no limit, which depends on the machine.
+ */
+public final class WritesResume implements Checker {
+    private static final String JUDGED = "writes of the one client";
+
+    @Override
+    public String name() {
+        return "writes-resume";
+    }
+
+    @Override
+    public Judgement check(History history) {
+        Findings findings = new Findings(name());
+        Mirror mirror = new Mirror(history);
+        List<Acknowledged> all = new ArrayList<>();
+        for (Attempt attempt : Attempt.of(history)) {
+            Event answer = attempt.completion();
+            if (answer != null && attempt.isOk() && "sdk".equals(attempt.text("via"))) {
+                mirror.effects(attempt).stream()
+                        .mapToLong(change -> change.after().epoch())
+                        .max()
+                        .ifPresent(epoch -> all.add(new Acknowledged(answer.timeNanos(), epoch)));
+            }
+        }
+        all.sort(Comparator.comparingLong(Acknowledged::nanos));
+        findings.count(JUDGED, all.size());
+        for (Promotion promotion : mirror.promotions.values()) {
+            Event command = promotion.command();
+            if (command != null && !all.isEmpty()) {
+                measure(findings, all, promotion, command);
+            }
+        }
+        return findings.judge(JUDGED);
+    }
+
+    private record Acknowledged(long nanos, long epoch) {}
+
+    private static void measure(Findings findings, List<Acknowledged> all, Promotion promotion, Event command) {
+        long previous = command.timeNanos();
+        long pause = 0;
+        for (Acknowledged write : all) {
+            if (write.nanos() > command.timeNanos()) {
+                pause = Math.max(pause, write.nanos() - previous);
+            }
+            previous = write.nanos();
+            if (write.epoch() >= promotion.epoch()) {
+                String what = String.format(
+                        Locale.ROOT,
+                        "epoch %03d (%s) ms %s",
+                        promotion.epoch(),
+                        Shown.shortened(command.value()),
+                        promotion.forced() ? "from force to a write" : "of pause");
+                findings.count(
+                        what,
+                        TimeUnit.NANOSECONDS.toMillis(
+                                promotion.forced() ? write.nanos() - command.timeNanos() : pause));
+                return;
+            }
+        }
+        findings.violation(
+                "the client never wrote at the new primary",
+                List.of(promotion.event()),
+                "nothing was acknowledged under epoch " + promotion.epoch() + " or later");
+    }
+}

@@ -1,0 +1,5 @@
+/** Checks replication and failover between regions. */
+@NullMarked
+package io.meshkit.jepsen.checker.regions;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,137 @@
+package io.meshkit.jepsen.checker.shards;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.Members;
+import io.meshkit.jepsen.checker.Revisions;
+import io.meshkit.jepsen.history.History;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The registry accepts no write of a shard's former owner. In the order of revisions, the epochs of accepted writes and of
+ * holders that were read never fall; and whoever begins a write after a successor has begun to work is refused. An epoch
+ * belongs to one process.
+ */
+public final class FormerOwners implements Checker {
+    private static final String WRITES = "accepted writes";
+
+    @Override
+    public String name() {
+        return "former-owners-refused";
+    }
+
+    @Override
+    public Judgement check(History history) {
+        Findings findings = new Findings(name());
+        TreeMap<String, List<Attempt>> byShard = new TreeMap<>();
+        for (Attempt attempt : Attempt.of(history)) {
+            boolean isWrite = attempt.f().equals("own-write");
+            if (isWrite && attempt.isFail()) {
+                findings.count("refused writes", 1);
+            }
+            if (attempt.isOk()
+                    && attempt.number("rev") != null
+                    && (isWrite || attempt.f().equals("own-read"))) {
+                byShard.computeIfAbsent(attempt.key(), each -> new ArrayList<>())
+                        .add(attempt);
+            }
+        }
+        TreeMap<String, List<Tenure>> tenures = Tenure.of(history);
+        byShard.forEach((shard, attempts) -> {
+            inOrder(findings, shard, attempts);
+            afterSuccessors(findings, shard, attempts, tenures.getOrDefault(shard, List.of()));
+        });
+        return findings.judge(WRITES);
+    }
+
+    /** A read at a revision shows the state after the write that made it. */
+    private static void inOrder(Findings findings, String shard, List<Attempt> attempts) {
+        attempts.sort(Comparator.comparingLong(FormerOwners::revision).thenComparing(FormerOwners::isRead));
+        Attempt newest = null;
+        Map<Long, Attempt> writers = new HashMap<>();
+        for (Attempt attempt : attempts) {
+            Long epoch = epoch(attempt);
+            if (epoch == null) {
+                continue; // Nobody held the shard.
+            }
+            if (!isRead(attempt)) {
+                findings.count(WRITES, 1);
+                oneWriter(findings, shard, attempt, epoch, writers.putIfAbsent(epoch, attempt));
+            }
+            Long before = newest == null ? null : epoch(newest);
+            if (newest != null && before != null && epoch < before) {
+                findings.violation(
+                        isRead(attempt)
+                                ? "the epoch of shard " + shard + " fell"
+                                : "a former owner of shard " + shard + " has written: " + attempt.text("worker"),
+                        Attempt.events(newest, attempt),
+                        "epoch " + before + " was in force at revision " + revision(newest) + ", epoch " + epoch
+                                + " at revision " + revision(attempt));
+            } else {
+                newest = attempt;
+            }
+        }
+    }
+
+    private static void oneWriter(
+            Findings findings, String shard, Attempt attempt, long epoch, @Nullable Attempt other) {
+        String worker = String.valueOf(attempt.text("worker"));
+        if (other != null && !worker.equals(other.text("worker"))) {
+            findings.violation(
+                    "one epoch of shard " + shard + " has two owners: " + other.text("worker") + " and " + worker,
+                    Attempt.events(other, attempt),
+                    "both have written under epoch " + epoch);
+        }
+    }
+
+    private static void afterSuccessors(Findings findings, String shard, List<Attempt> attempts, List<Tenure> tenures) {
+        for (Attempt attempt : attempts) {
+            Long epoch = epoch(attempt);
+            if (isRead(attempt) || epoch == null) {
+                continue;
+            }
+            for (Tenure tenure : tenures) {
+                if (tenure.epoch() > epoch
+                        && tenure.fromNanos() < attempt.invoke().timeNanos()) {
+                    List<io.meshkit.jepsen.history.Event> events = new ArrayList<>(attempt.events());
+                    events.add(tenure.first());
+                    events.sort(Comparator.comparingLong(io.meshkit.jepsen.history.Event::index));
+                    findings.violation(
+                            "a former owner of shard " + shard + " was let in: " + attempt.text("worker"),
+                            events,
+                            tenure.worker() + " already worked on it under epoch " + tenure.epoch()
+                                    + " when the write under epoch " + epoch + " began");
+                    break;
+                }
+            }
+        }
+    }
+
+    private static boolean isRead(Attempt attempt) {
+        return Revisions.isRead(attempt);
+    }
+
+    private static long revision(Attempt attempt) {
+        Long revision = attempt.number("rev");
+        return revision == null ? 0 : revision;
+    }
+
+    /** Under which the write was made, or that of the holder that was read; null if there was none. */
+    private static @Nullable Long epoch(Attempt attempt) {
+        if (!isRead(attempt)) {
+            return attempt.number("epoch");
+        }
+        JsonElement shown = attempt.operation().value();
+        return shown instanceof JsonObject holder ? Members.asNumber(holder.get("epoch")) : null;
+    }
+}

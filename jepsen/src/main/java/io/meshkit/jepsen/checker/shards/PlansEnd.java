@@ -1,0 +1,132 @@
+package io.meshkit.jepsen.checker.shards;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import io.meshkit.jepsen.checker.Attempt;
+import io.meshkit.jepsen.checker.Checker;
+import io.meshkit.jepsen.checker.Counterexample;
+import io.meshkit.jepsen.checker.Findings;
+import io.meshkit.jepsen.checker.Judgement;
+import io.meshkit.jepsen.checker.Members;
+import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.History;
+import io.meshkit.jepsen.history.HistoryException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Every rebalance plan comes to its end, and no move of it is made twice: one that has ended stays so, and each beginning
+ * is an attempt of its own. Judges the changes of all plans, as {@code plans-read} has them.
+ */
+public final class PlansEnd implements Checker {
+    private static final String PLANS = "plans";
+    private static final String MOVING = "moving";
+    private static final Set<String> ENDED = Set.of("done", "skipped", "failed");
+
+    /** A move in one revision of its plan. */
+    private record Step(long revision, JsonObject move) {
+        String state() {
+            return Members.text(move, "state");
+        }
+
+        long attempts() {
+            return Members.number(move, "attempts");
+        }
+
+        String shown() {
+            return "revision " + revision + ": shard " + Members.text(move, "shard") + " from "
+                    + Members.text(move, "from") + " to " + Members.text(move, "to") + " is " + state() + ", attempt "
+                    + attempts() + ", epoch " + Members.number(move, "epoch");
+        }
+    }
+
+    @Override
+    public String name() {
+        return "plans-end";
+    }
+
+    @Override
+    public Judgement check(History history) {
+        Findings findings = new Findings(name());
+        for (Attempt attempt : Attempt.of(history)) {
+            if (attempt.f().equals("plans-read") && attempt.isOk()) {
+                judge(findings, attempt);
+            }
+        }
+        return findings.judge(PLANS);
+    }
+
+    private static void judge(Findings findings, Attempt read) {
+        if (!(read.operation().value() instanceof JsonArray changes)) {
+            throw new HistoryException("plans-read must give an array: " + read.operation());
+        }
+        TreeMap<String, JsonObject> first = new TreeMap<>();
+        TreeMap<String, JsonObject> last = new TreeMap<>();
+        TreeMap<String, Step> moves = new TreeMap<>();
+        for (JsonElement each : changes) {
+            JsonObject change = Members.object(each);
+            String plan = Members.text(change, "plan");
+            first.putIfAbsent(plan, change);
+            last.put(plan, change);
+            if (change.get("moves") instanceof JsonArray all) {
+                for (JsonElement one : all) {
+                    Step step = new Step(Members.number(change, "rev"), Members.object(one));
+                    Step before = moves.put(plan + " " + Members.text(step.move(), "shard"), step);
+                    follow(findings, read, plan, before, step);
+                }
+            }
+        }
+        findings.count(PLANS, first.size()).count("moves", moves.size());
+        Long awaited = read.number("awaited");
+        last.forEach((plan, change) -> {
+            boolean ended = change.get("ended") != null && change.get("ended").getAsBoolean();
+            // Later ones nobody has waited for.
+            boolean isAwaited =
+                    awaited != null && Members.number(Objects.requireNonNull(first.get(plan)), "rev") <= awaited;
+            if (!ended && isAwaited) {
+                violation(
+                        findings,
+                        "plan " + plan + " does not end",
+                        List.of(
+                                "revision " + Members.number(change, "rev") + " is its last: "
+                                        + Members.text(change, "state"),
+                                "⇒ it was made by revision " + awaited + ", and has moves under way to the end"),
+                        read);
+            }
+        });
+    }
+
+    private static void follow(Findings findings, Attempt read, String plan, @Nullable Step before, Step step) {
+        if (before == null) {
+            return;
+        }
+        String wrong = null;
+        if (ENDED.contains(before.state()) && !before.state().equals(step.state())) {
+            wrong = "it had ended";
+        } else if (step.state().equals(MOVING)) {
+            boolean isSame = before.state().equals(MOVING)
+                    && Objects.equals(before.move().get("epoch"), step.move().get("epoch"))
+                    && before.attempts() == step.attempts();
+            boolean isNext = !before.state().equals(MOVING) && step.attempts() == before.attempts() + 1;
+            wrong = isSame || isNext ? null : "it had begun, and this is no new attempt";
+        }
+        if (wrong != null) {
+            violation(
+                    findings,
+                    "a move of plan " + plan + " is made twice: shard " + Members.text(step.move(), "shard"),
+                    List.of(before.shown(), step.shown(), "⇒ " + wrong),
+                    read);
+        }
+    }
+
+    private static void violation(Findings findings, String what, List<String> lines, Attempt read) {
+        List<Long> indexes =
+                new ArrayList<>(read.events().stream().map(Event::index).toList());
+        findings.violation(new Counterexample(what, lines, indexes));
+    }
+}

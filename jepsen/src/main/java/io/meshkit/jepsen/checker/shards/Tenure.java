@@ -1,0 +1,77 @@
+package io.meshkit.jepsen.checker.shards;
+
+import com.google.gson.JsonObject;
+import io.meshkit.jepsen.checker.Members;
+import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.History;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * The time in which a process worked on a shard under one epoch. A process that has lost a shard never has it again under
+ * the same epoch, so it is one span from its first unit of work to its last.
+ *
+ * @param worker the process; a node that is started again is another one
+ * @param first  its first unit of work
+ * @param last   its last
+ */
+record Tenure(String worker, long epoch, Event first, Event last) {
+    static final String WORK = "own-work";
+
+    private record Hold(String shard, String worker, long epoch) implements Comparable<Hold> {
+        private static final Comparator<Hold> ORDER =
+                Comparator.comparing(Hold::shard).thenComparing(Hold::worker).thenComparing(Hold::epoch);
+
+        @Override
+        public int compareTo(Hold other) {
+            return ORDER.compare(this, other);
+        }
+    }
+
+    /**
+     * By shard, in the order in which they began.
+     *
+     * @throws io.meshkit.jepsen.history.HistoryException if an event of work does not have the documented form
+     */
+    static TreeMap<String, List<Tenure>> of(History history) {
+        TreeMap<Hold, Tenure> holds = new TreeMap<>();
+        for (Event event : history.events()) {
+            if (event.f().equals(WORK) && event.key() != null) {
+                long epoch = Members.number(event.details(), "epoch");
+                holds.merge(
+                        new Hold(event.key(), event.process(), epoch),
+                        new Tenure(event.process(), epoch, event, event),
+                        Tenure::joined);
+            }
+        }
+        TreeMap<String, List<Tenure>> byShard = new TreeMap<>();
+        holds.forEach((hold, tenure) ->
+                byShard.computeIfAbsent(hold.shard(), each -> new ArrayList<>()).add(tenure));
+        byShard.values().forEach(tenures -> tenures.sort(Comparator.comparingLong(Tenure::fromNanos)));
+        return byShard;
+    }
+
+    private Tenure joined(Tenure more) {
+        return new Tenure(
+                worker,
+                epoch,
+                more.fromNanos() < fromNanos() ? more.first : first,
+                more.toNanos() > toNanos() ? more.last : last);
+    }
+
+    long fromNanos() {
+        return nanos(first, "from");
+    }
+
+    /** Exclusive. */
+    long toNanos() {
+        return nanos(last, "to");
+    }
+
+    private static long nanos(Event event, String end) {
+        JsonObject span = Members.object(event.value());
+        return Members.number(span, end);
+    }
+}

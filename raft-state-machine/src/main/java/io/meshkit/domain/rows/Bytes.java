@@ -1,0 +1,60 @@
+package io.meshkit.domain.rows;
+
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.Parser;
+import io.meshkit.storage.StorageException;
+import java.io.IOException;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Encodings that are identical on every replica. */
+public final class Bytes {
+    /** The value of a row that needs only its key. */
+    public static final byte[] NONE = new byte[0];
+
+    private static final MessageDigest SHA_256 = newSha256();
+
+    private Bytes() {}
+
+    /** The encoded message with its maps sorted by key, so that equal messages give equal bytes. */
+    public static byte[] of(Message message) {
+        byte[] bytes = new byte[message.getSerializedSize()];
+        CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+        out.useDeterministicSerialization();
+        try {
+            message.writeTo(out);
+        } catch (IOException e) {
+            throw new IllegalStateException("writing to an array of the right size", e);
+        }
+        out.checkNoSpaceLeft();
+        return bytes;
+    }
+
+    /** @throws StorageException if the row cannot be parsed */
+    public static <T> T parse(Parser<T> parser, byte[] row) {
+        try {
+            return parser.parseFrom(row);
+        } catch (InvalidProtocolBufferException e) {
+            throw new StorageException("an unreadable row", e);
+        }
+    }
+
+    /** Clones an unused digest: looking up the algorithm each time takes longer than a short hash. */
+    public static MessageDigest sha256() {
+        try {
+            return (MessageDigest) SHA_256.clone();
+        } catch (CloneNotSupportedException e) {
+            throw new IllegalStateException("the platform's SHA-256 can be copied", e);
+        }
+    }
+
+    private static MessageDigest newSha256() {
+        try {
+            return MessageDigest.getInstance("SHA-256");
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java platform has SHA-256", e);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+package io.meshkit.domain.rows;
+
+import io.meshkit.storage.Cursor;
+import java.util.function.Predicate;
+
+/** The rows of another cursor whose keys match. */
+record FilteredCursor(Cursor rows, Predicate<byte[]> wanted) implements Cursor {
+    @Override
+    public boolean next() {
+        while (rows.next()) {
+            if (wanted.test(rows.key())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    @Override
+    public byte[] key() {
+        return rows.key();
+    }
+
+    @Override
+    public byte[] value() {
+        return rows.value();
+    }
+
+    @Override
+    public void close() {
+        rows.close();
+    }
+}

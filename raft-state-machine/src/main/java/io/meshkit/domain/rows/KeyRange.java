@@ -1,0 +1,31 @@
+package io.meshkit.domain.rows;
+
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.Table;
+import java.util.Arrays;
+
+/** The keys {@code [from, to)} of a table. The caller must not change the arrays. */
+public record KeyRange(Table table, byte[] from, byte[] to) {
+    /** Greater than every key: no key of the registry begins with this byte. */
+    private static final byte[] END = {(byte) 0xFF};
+
+    public static KeyRange all(Table table) {
+        return new KeyRange(table, Keys.EMPTY, END);
+    }
+
+    /** All keys that begin with the tag. */
+    public static KeyRange tag(Table table, int tag) {
+        return new KeyRange(table, new byte[] {(byte) tag}, new byte[] {(byte) (tag + 1)});
+    }
+
+    /** @param prefix not empty, ASCII */
+    public static KeyRange prefix(Table table, byte[] prefix) {
+        byte[] to = prefix.clone();
+        to[to.length - 1]++;
+        return new KeyRange(table, prefix, to);
+    }
+
+    boolean contains(byte[] key) {
+        return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, to) < 0;
+    }
+}

@@ -1,0 +1,152 @@
+package io.meshkit.domain.rows;
+
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.Table;
+import io.meshkit.storage.WriteBatch;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Pending writes on top of a view, so that each command of a log entry sees the changes of the ones before.
+ *
+ * <p>Overlays stack: a command's overlay lies over that of its entry, and is merged into it or discarded as a whole.
+ * Thread: one.
+ */
+public final class Overlay implements StoreView {
+    /** Marks a deleted row; compared by identity, because a row may be empty. */
+    private static final byte[] DELETED = new byte[0];
+
+    private final StoreView base;
+    /** By {@link Tables#place}; null where nothing is written. */
+    private final @Nullable TreeMap<byte[], byte[]>[] writes = newTables();
+    /** Deleted before all writes. Nearly always empty. */
+    private final List<KeyRange> cleared = new ArrayList<>();
+
+    public Overlay(StoreView base) {
+        this.base = base;
+    }
+
+    public void put(Table table, byte[] key, byte[] value) {
+        rows(table).put(key, value);
+    }
+
+    public void delete(Table table, byte[] key) {
+        rows(table).put(key, DELETED);
+    }
+
+    /** Deletes all rows of the range without reading them. */
+    public void clear(KeyRange range) {
+        rows(range.table()).subMap(range.from(), true, range.to(), false).clear();
+        cleared.add(range);
+    }
+
+    /** Whether a range was deleted. Audit entries do not list such rows. */
+    public boolean hasCleared() {
+        return !cleared.isEmpty();
+    }
+
+    @Override
+    public byte @Nullable [] get(Table table, byte[] key) {
+        TreeMap<byte[], byte[]> rows = writes[Tables.place(table)];
+        byte[] value = rows == null ? null : rows.get(key);
+        if (value == null) {
+            return isCleared(table, key) ? null : base.get(table, key);
+        }
+        return isDeleted(value) ? null : value;
+    }
+
+    @Override
+    public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+        return merge(table, from, to, false);
+    }
+
+    @Override
+    public Cursor scanDescending(Table table, byte[] from, byte @Nullable [] to) {
+        return merge(table, from, to, true);
+    }
+
+    /** Applies the writes of a child overlay to this one. */
+    public void merge(Overlay child) {
+        child.cleared.forEach(this::clear);
+        for (int place = 0; place < writes.length; place++) {
+            TreeMap<byte[], byte[]> rows = child.writes[place];
+            if (rows != null) {
+                rows(place).putAll(rows);
+            }
+        }
+    }
+
+    /** The writes as one batch: one write per key, sorted by table and key. */
+    public WriteBatch toBatch() {
+        WriteBatch batch = new WriteBatch();
+        cleared.forEach(range -> batch.deleteRange(range.table(), range.from(), range.to()));
+        for (int place = 0; place < writes.length; place++) {
+            TreeMap<byte[], byte[]> rows = writes[place];
+            if (rows == null) {
+                continue;
+            }
+            Table table = Tables.ALL.get(place);
+            rows.forEach((key, value) -> {
+                if (isDeleted(value)) {
+                    batch.delete(table, key);
+                } else {
+                    batch.put(table, key, value);
+                }
+            });
+        }
+        return batch;
+    }
+
+    private Cursor merge(Table table, byte[] from, byte @Nullable [] to, boolean descending) {
+        Cursor below = left(table, descending ? base.scanDescending(table, from, to) : base.scan(table, from, to));
+        TreeMap<byte[], byte[]> rows = writes[Tables.place(table)];
+        if (rows == null || (to != null && Arrays.compareUnsigned(from, to) >= 0)) {
+            return below;
+        }
+        NavigableMap<byte[], byte[]> range = to == null ? rows.tailMap(from, true) : rows.subMap(from, true, to, false);
+        return range.isEmpty() ? below : new MergeCursor(below, descending ? range.descendingMap() : range, descending);
+    }
+
+    private boolean isCleared(Table table, byte[] key) {
+        for (KeyRange range : cleared) {
+            if (range.table().equals(table) && range.contains(key)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private Cursor left(Table table, Cursor below) {
+        return cleared.stream().noneMatch(range -> range.table().equals(table))
+                ? below
+                : new FilteredCursor(below, key -> !isCleared(table, key));
+    }
+
+    private TreeMap<byte[], byte[]> rows(Table table) {
+        return rows(Tables.place(table));
+    }
+
+    private TreeMap<byte[], byte[]> rows(int place) {
+        TreeMap<byte[], byte[]> rows = writes[place];
+        if (rows == null) {
+            rows = new TreeMap<>(Arrays::compareUnsigned);
+            writes[place] = rows;
+        }
+        return rows;
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"}) // Java has no arrays of generic types.
+    private static @Nullable TreeMap<byte[], byte[]>[] newTables() {
+        return new TreeMap[Tables.COUNT];
+    }
+
+    @SuppressWarnings("ArrayEquals")
+    static boolean isDeleted(byte[] value) {
+        return value == DELETED;
+    }
+}

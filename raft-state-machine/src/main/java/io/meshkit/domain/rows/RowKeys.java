@@ -1,0 +1,157 @@
+package io.meshkit.domain.rows;
+
+import io.meshkit.storage.KeyWriter;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.RecordChange;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The keys of all rows. Every first tag of every table is defined here, so that keys of different kinds cannot
+ * collide.
+ *
+ * <p>The bytes are stored: changing a tag changes the storage format.
+ */
+public final class RowKeys {
+    /** In {@link Tables#RECORDS}: the kinds. */
+    public static final int PEER = 1;
+
+    public static final int CLUSTER = 2;
+    public static final int SHARD = 3;
+    public static final int CONFIG = 4;
+    public static final int LEADERSHIP = 8;
+    public static final int ROLE = 20;
+    public static final int BINDING = 21;
+    public static final int TOKEN = 22;
+    public static final int JOIN_TOKEN = 23;
+    public static final int CERTIFICATE = 24;
+    public static final int REVOCATION = 25;
+    public static final int ISSUING_POLICY = 26;
+    public static final int MEMBER = 32;
+    public static final int ACTION_POLICY = 40;
+    public static final int APPROVAL = 41;
+    public static final int NAMESPACE_QUOTA = 42;
+    public static final int WORKER = 50;
+    public static final int REBALANCE_POLICY = 51;
+    public static final int REBALANCE_PLAN = 52;
+    public static final int SERVICE = 55;
+    public static final int EXPERIMENT = 56;
+    public static final int REPLICATION = 60;
+
+    /** In {@link Tables#INDEX}: owner, shard. */
+    public static final int SHARDS_BY_OWNER = 1;
+    /** Leader, shard. */
+    public static final int SHARDS_BY_LEADER = 2;
+    /** Cluster, peer. */
+    public static final int PEERS_BY_CLUSTER = 3;
+    /** Cluster, cluster that depends on it. */
+    public static final int CLUSTERS_BY_DEPENDENCY = 4;
+    /** State, cluster. */
+    public static final int CLUSTERS_BY_STATE = 5;
+    /** Kind, name, revision. */
+    public static final int AUDIT_BY_RECORD = 6;
+    /** Request id, revision. */
+    public static final int AUDIT_BY_REQUEST = 7;
+
+    public static final int AUDIT_BY_SEQUENCE = 8;
+
+    /** Subject's kind, subject, binding. */
+    public static final int BINDINGS_BY_SUBJECT = 20;
+    /** Role, binding. */
+    public static final int BINDINGS_BY_ROLE = 21;
+    /** Batch, token. */
+    public static final int TOKENS_BY_BATCH = 22;
+    /** Batch, join token. */
+    public static final int JOIN_TOKENS_BY_BATCH = 23;
+    /** Expiry, join token. */
+    public static final int JOIN_TOKENS_BY_EXPIRY = 24;
+    /** SPIFFE id, serial number. */
+    public static final int CERTIFICATES_BY_SPIFFE = 25;
+    /** Expiry, serial number. */
+    public static final int CERTIFICATES_BY_EXPIRY = 26;
+    /** Batch, serial number. */
+    public static final int CERTIFICATES_BY_BATCH = 27;
+    /** Expiry, revocation. */
+    public static final int REVOCATIONS_BY_EXPIRY = 28;
+
+    /** Requester, approval. */
+    public static final int APPROVALS_BY_REQUESTER = 41;
+    /** Expiry, approval. */
+    public static final int APPROVALS_BY_EXPIRY = 42;
+
+    /** Holder, shard. */
+    public static final int SHARDS_BY_HOLDER = 50;
+
+    private RowKeys() {}
+
+    public static byte[] journal(long revision) {
+        return new KeyWriter().number(revision).toBytes();
+    }
+
+    public static byte[] auditByRecordPrefix(String kind, String name) {
+        return new KeyWriter().tag(AUDIT_BY_RECORD).text(kind).text(name).toBytes();
+    }
+
+    /** Prefix of the index rows of all records of the kind; the name and the revision follow. */
+    public static byte[] auditByKindPrefix(String kind) {
+        return new KeyWriter().tag(AUDIT_BY_RECORD).text(kind).toBytes();
+    }
+
+    public static byte[] auditByRequestPrefix(String requestId) {
+        return new KeyWriter().tag(AUDIT_BY_REQUEST).text(requestId).toBytes();
+    }
+
+    /** Prefix of the index rows of the replicated revisions that follow the sequence; the revision follows. */
+    public static byte[] auditBySequencePrefix(long sequence) {
+        return new KeyWriter().tag(AUDIT_BY_SEQUENCE).number(sequence).toBytes();
+    }
+
+    /** The keys in {@link Tables#INDEX} that lead to an audit entry. */
+    public static List<byte[]> auditIndex(AuditEntry entry) {
+        List<byte[]> keys = new ArrayList<>(entry.getChangesCount() + 1);
+        for (RecordChange change : entry.getChangesList()) {
+            keys.add(withRevision(auditByRecordPrefix(change.getKind(), change.getName()), entry.getRevision()));
+        }
+        keys.add(withRevision(auditByRequestPrefix(entry.getRequestId()), entry.getRevision()));
+        if (entry.hasOrigin()) {
+            keys.add(withRevision(
+                    auditBySequencePrefix(entry.getOrigin().getBefore().getSequence()), entry.getRevision()));
+        }
+        return keys;
+    }
+
+    /** The prefix, then a revision. */
+    public static byte[] withRevision(byte[] prefix, long revision) {
+        byte[] key = Arrays.copyOf(prefix, prefix.length + Long.BYTES);
+        ByteBuffer.wrap(key).putLong(prefix.length, revision);
+        return key;
+    }
+
+    /** The revision at the end of the key. */
+    public static long revisionOf(byte[] key) {
+        return ByteBuffer.wrap(key).getLong(key.length - Long.BYTES);
+    }
+
+    /** The request id comes first: ids that begin with their creation time, like the SDK's, are then in key order. */
+    public static byte[] dedupe(String principal, String requestId) {
+        return new KeyWriter().text(requestId).text(principal).toBytes();
+    }
+
+    /** The smallest expiry key of that time: rows that expire earlier sort before it. */
+    public static byte[] dedupeExpiryBound(long expiresAtMs) {
+        return new KeyWriter().number(expiresAtMs).toBytes();
+    }
+
+    public static byte[] dedupeExpiry(long expiresAtMs, byte[] rowKey) {
+        byte[] bound = dedupeExpiryBound(expiresAtMs);
+        byte[] key = Arrays.copyOf(bound, bound.length + rowKey.length);
+        System.arraycopy(rowKey, 0, key, bound.length, rowKey.length);
+        return key;
+    }
+
+    public static byte[] dedupeRowOf(byte[] expiryKey) {
+        return Arrays.copyOfRange(expiryKey, Long.BYTES, expiryKey.length);
+    }
+}

@@ -1,0 +1,45 @@
+package io.meshkit.domain.rows;
+
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.KeyReader;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** Counts index rows and reads the names in them, without reading more rows than necessary. */
+public final class Rows {
+    /** Rejections count at most this many rows. */
+    public static final int COUNT_MAX = 1000;
+
+    private Rows() {}
+
+    /** The number of index rows with this prefix, counted up to {@link #COUNT_MAX}. */
+    public static int count(StoreView view, byte[] prefix) {
+        int rows = 0;
+        try (Cursor cursor = view.scan(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
+            while (rows < COUNT_MAX && cursor.next()) {
+                rows++;
+            }
+        }
+        return rows;
+    }
+
+    /** The names at the end of the index rows with this prefix, in order. */
+    public static List<String> names(StoreView view, byte[] prefix) {
+        List<String> names = new ArrayList<>();
+        try (Cursor cursor = view.scan(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
+            while (cursor.next()) {
+                byte[] key = cursor.key();
+                names.add(new KeyReader(Arrays.copyOfRange(key, prefix.length, key.length)).text());
+            }
+        }
+        return names;
+    }
+
+    /** The count as text, which says so if the limit was reached. */
+    public static String shown(int rows) {
+        return rows < COUNT_MAX ? Integer.toString(rows) : COUNT_MAX + " or more";
+    }
+}

@@ -1,0 +1,59 @@
+package io.meshkit.domain.rows;
+
+import io.meshkit.storage.Table;
+import java.util.List;
+
+/**
+ * The tables of the registry. {@link RowKeys} defines their keys.
+ *
+ * <p>Few on purpose: each is a column family, with its own memtable and its own share of every flush.
+ */
+public final class Tables {
+    /** All records: kind, name → record. */
+    public static final Table RECORDS = new Table("records");
+    /** Secondary indexes: the key holds everything, the value is empty. */
+    public static final Table INDEX = Table.scattered("index");
+    /** Revision → audit entry, which is also the change feed (ADR-0003). */
+    public static final Table JOURNAL = new Table("journal");
+    /** Shard, revision → the shard's change at that revision. */
+    public static final Table HISTORY = Table.scattered("history");
+    /** Request id, principal → outcome. */
+    public static final Table DEDUPE = new Table("dedupe");
+    /**
+     * Expiry, key of a dedupe row. A table of its own, so that both tables grow only at their end: files whose rows
+     * all come after those of the others are neither searched for a new request id nor rewritten with them (ADR-0021).
+     */
+    public static final Table DEDUPE_EXPIRY = new Table("dedupe-expiry");
+    /** Lease id → lease. */
+    public static final Table LEASES = new Table("leases");
+    /** The state row and the log position. */
+    public static final Table META = new Table("meta");
+
+    /** All tables, in the order in which a batch writes them. */
+    public static final List<Table> ALL =
+            List.of(RECORDS, INDEX, JOURNAL, HISTORY, DEDUPE, DEDUPE_EXPIRY, LEASES, META);
+
+    private static final Table[] BY_PLACE = ALL.toArray(Table[]::new);
+    static final int COUNT = BY_PLACE.length;
+
+    private Tables() {}
+
+    /**
+     * The table's position in {@link #ALL}.
+     *
+     * @throws IllegalArgumentException if it is no table of the registry
+     */
+    static int place(Table table) {
+        for (int i = 0; i < COUNT; i++) {
+            // Nearly always the same object; comparing names would noticeably slow down mutations.
+            if (BY_PLACE[i] == table) {
+                return i;
+            }
+        }
+        int place = ALL.indexOf(table);
+        if (place < 0) {
+            throw new IllegalArgumentException("not a table of the registry: " + table.name());
+        }
+        return place;
+    }
+}

@@ -1,0 +1,35 @@
+package io.meshkit.domain.validation;
+
+import io.meshkit.v1.RecordMeta;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Changes single labels and leaves the others as they are. */
+public final class Labels {
+    private Labels() {}
+
+    /** @param setField what errors call the labels to set; {@code removeField}: those to remove */
+    public static void check(
+            Map<String, String> set, String setField, List<String> remove, String removeField, Check check) {
+        check.labels(setField, set);
+        for (String key : remove) {
+            check.labelKey(removeField, key)
+                    .that(
+                            !set.containsKey(key),
+                            removeField,
+                            "label " + Check.shown(key) + " is both set and removed",
+                            "do one of the two");
+        }
+    }
+
+    /** The header with the changed labels; errors in the resulting set of labels are added to the check. */
+    public static RecordMeta change(
+            RecordMeta meta, Map<String, String> set, List<String> remove, String field, Check check) {
+        TreeMap<String, String> labels = new TreeMap<>(meta.getLabelsMap());
+        remove.forEach(labels::remove);
+        labels.putAll(set);
+        check.labels(field, labels);
+        return meta.toBuilder().clearLabels().putAllLabels(labels).build();
+    }
+}

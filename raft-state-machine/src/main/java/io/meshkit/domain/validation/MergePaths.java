@@ -1,0 +1,89 @@
+package io.meshkit.domain.validation;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The paths of a merge patch that selects parts of a record's fields: a field of a message ({@code health.pending}),
+ * or a map entry by its key ({@code meta.labels.example.com/team}), where the key is everything after the map's name.
+ * An empty path selects nothing, so an empty patch changes nothing.
+ */
+public final class MergePaths {
+    /** Enough to set and remove every label and annotation, plus all other fields. */
+    private static final int PATHS_MAX = 4 * DomainLimits.LABELS_MAX;
+
+    private MergePaths() {}
+
+    /** @param allowed the fields that may be updated, in the order in which an error lists them */
+    public static void check(Check check, Descriptor record, List<String> paths, List<String> allowed) {
+        check.atMost(PATHS_MAX, paths.size(), "mergePaths", "elements");
+        for (String path : paths) {
+            check.that(
+                    path.isEmpty()
+                            || (allowed.stream().anyMatch(field -> path.startsWith(field + "."))
+                                    && exists(record, path)),
+                    "mergePaths",
+                    Check.shown(path) + " of " + record.getName().toLowerCase(Locale.ROOT) + " cannot be merged",
+                    "allowed is what is within " + String.join(", ", allowed));
+        }
+    }
+
+    private static boolean exists(@Nullable Descriptor type, String path) {
+        if (type == null) {
+            return false;
+        }
+        FieldDescriptor field = type.findFieldByName(first(path));
+        String rest = rest(path);
+        if (field == null || rest == null) {
+            return field != null;
+        }
+        boolean isMessage = !field.isRepeated() && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE;
+        return field.isMapField() ? !rest.isEmpty() : exists(isMessage ? field.getMessageType() : null, rest);
+    }
+
+    /** Copies the selected fields; those missing in the source are removed. */
+    public static void copy(List<String> paths, Message source, Message.Builder target) {
+        paths.stream().filter(path -> !path.isEmpty()).forEach(path -> copy(path, source, target));
+    }
+
+    private static void copy(String path, Message source, Message.Builder target) {
+        FieldDescriptor field = source.getDescriptorForType().findFieldByName(first(path));
+        if (field == null) {
+            throw new IllegalStateException("an unchecked merge path: " + path);
+        }
+        String rest = rest(path);
+        if (rest == null) {
+            FieldMasks.copyField(field, source, target);
+        } else if (field.isMapField()) {
+            Stream<Message> kept = entries(target.getField(field)).filter(entry -> !hasKey(entry, rest));
+            Stream<Message> taken = entries(source.getField(field)).filter(entry -> hasKey(entry, rest));
+            target.setField(field, Stream.concat(kept, taken).toList());
+        } else {
+            copy(rest, (Message) source.getField(field), target.getFieldBuilder(field));
+        }
+    }
+
+    private static boolean hasKey(Message entry, String key) {
+        return key.equals(entry.getField(entry.getDescriptorForType().findFieldByNumber(1)));
+    }
+
+    @SuppressWarnings("unchecked") // In protobuf, a map field is a list of its entries.
+    private static Stream<Message> entries(Object map) {
+        return ((List<Message>) map).stream();
+    }
+
+    private static String first(String path) {
+        int dot = path.indexOf('.');
+        return dot < 0 ? path : path.substring(0, dot);
+    }
+
+    private static @Nullable String rest(String path) {
+        int dot = path.indexOf('.');
+        return dot < 0 ? null : path.substring(dot + 1);
+    }
+}

@@ -1,0 +1,271 @@
+package io.meshkit.raft.memory;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.LogPosition;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.raft.AppliedRow;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.raft.Errors;
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.FollowerProgress;
+import io.meshkit.raft.LeaderLossVote;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.Membership;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Progress;
+import io.meshkit.raft.RaftLimits;
+import io.meshkit.raft.Replica;
+import io.meshkit.raft.ReplicaStatus;
+import io.meshkit.raft.StateFunction;
+import io.meshkit.raft.Sweeper;
+import io.meshkit.raft.writes.EntryLog;
+import io.meshkit.raft.writes.Proposer;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.StorageException;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.LogEntry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A quorum with a single member, for tests of applications: it always leads and applies proposals at once. It has no
+ * log and needs neither Ratis nor files; its state lasts as long as the store.
+ *
+ * <p>Entries are applied one at a time, on the proposing thread.
+ */
+public final class MemoryReplica implements Replica {
+    private final Member self;
+    private final OrderedStore store;
+    private final Supplier<StateFunction> states;
+    private final ApplyListener listener;
+    private final FatalHandler fatal;
+    private final long term;
+    private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    private final CompletableFuture<Void> leaderChange = new CompletableFuture<>();
+    private final Progress progress;
+    private final Proposer proposer;
+    private final Sweeper sweeper;
+    private volatile StateFunction state;
+
+    /**
+     * @param store       with the state's tables. The caller closes it; another replica may continue with it after
+     *                    this one
+     * @param states      creates the state's functions; called again when the state is replaced
+     * @param wallClockMs Unix ms; stamps entries. May jump: apply makes it monotonic
+     */
+    public MemoryReplica(
+            Member self,
+            RaftLimits limits,
+            OrderedStore store,
+            Supplier<StateFunction> states,
+            ApplyListener listener,
+            FatalHandler fatal,
+            LongSupplier wallClockMs) {
+        this.self = self;
+        this.store = store;
+        this.states = states;
+        this.state = states.get();
+        this.listener = listener;
+        this.fatal = fatal;
+        LogPosition last = StateMeta.position(store).orElse(AppliedRow.NONE);
+        // Each start of the replica begins a new term.
+        this.term = last.term() + 1;
+        this.progress = new Progress(last, state.revision(store), executor);
+        this.proposer = new Proposer(new Log(), limits, wallClockMs, System::nanoTime, executor);
+        this.sweeper = new Sweeper(
+                "sweeper-" + self.id(), System::nanoTime, () -> false, List.of(proposer::sweep, progress::sweep));
+    }
+
+    /** An entry is committed as soon as it is appended. */
+    private final class Log implements EntryLog {
+        @Override
+        public Readiness readiness() {
+            return Readiness.READY;
+        }
+
+        @Override
+        public Optional<NodeId> leader() {
+            return MemoryReplica.this.leader();
+        }
+
+        @Override
+        public CompletableFuture<List<CommandOutcome>> append(LogEntry entry) {
+            try {
+                return CompletableFuture.completedFuture(apply(entry));
+            } catch (RuntimeException | Error e) {
+                fatal.fatal("an entry cannot be applied", e);
+                throw e;
+            }
+        }
+    }
+
+    private synchronized List<CommandOutcome> apply(LogEntry entry) {
+        LogPosition position = new LogPosition(term, progress.applied().index() + 1);
+        Applied result = state.apply(store, entry, position);
+        store.write(result.batch());
+        progress.applied(position);
+        listener.entry(position.index(), result);
+        progress.publish(result);
+        return result.outcomes();
+    }
+
+    /**
+     * Changes the state without log entries, as a snapshot install does: listeners do not hear of the individual
+     * changes.
+     *
+     * @param change creates the batch from the newest state; revisions must not go back
+     */
+    public synchronized void replace(Function<StoreView, WriteBatch> change) {
+        store.write(change.apply(store));
+        state = states.get();
+        listener.replaced(progress.applied().index());
+        progress.publish(state.revision(store));
+    }
+
+    @Override
+    public NodeId self() {
+        return self.id();
+    }
+
+    @Override
+    public Optional<NodeId> leader() {
+        return Optional.of(self.id());
+    }
+
+    @Override
+    public CompletableFuture<Void> leaderChange() {
+        return leaderChange.copy();
+    }
+
+    @Override
+    public boolean isLeader() {
+        return true;
+    }
+
+    @Override
+    public long currentTerm() {
+        return term;
+    }
+
+    @Override
+    public CompletableFuture<LeaderLossVote> leaderLoss(NodeId leader, long lostIn) {
+        return CompletableFuture.completedFuture(new LeaderLossVote(false, -1, -1));
+    }
+
+    @Override
+    public int featureLevel() {
+        return state.featureLevel(store);
+    }
+
+    @Override
+    public Optional<ErrorDetail> tooEarly(Command command) {
+        int needed = state.neededLevel(command);
+        return needed == FeatureLevel.FIRST ? Optional.empty() : Commands.tooEarly(command, needed, featureLevel());
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
+        Optional<ErrorDetail> tooEarly = tooEarly(command);
+        return tooEarly.isPresent()
+                ? CompletableFuture.completedFuture(
+                        CommandOutcome.newBuilder().setRejection(tooEarly.get()).build())
+                : proposer.propose(command, deadlineMs);
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex(long deadlineMs) {
+        return CompletableFuture.completedFuture(progress.applied().index());
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitApplied(long index, long deadlineMs) {
+        return progress.awaitApplied(index, deadlineMs);
+    }
+
+    @Override
+    public CompletableFuture<Void> awaitRevision(long revision, long deadlineMs) {
+        return progress.awaitRevision(revision, deadlineMs);
+    }
+
+    @Override
+    public StoreSnapshot snapshot() {
+        return store.snapshot();
+    }
+
+    @Override
+    public ReplicaStatus status() {
+        long index = progress.applied().index();
+        try (StoreSnapshot view = snapshot()) {
+            return new ReplicaStatus(
+                    "leader", term, index, index, index, index, state.revision(view), state.lowWatermark(view), true);
+        }
+    }
+
+    /** There is no log that a restart would replay. */
+    @Override
+    public CompletableFuture<Long> createSnapshot() {
+        return CompletableFuture.completedFuture(progress.applied().index());
+    }
+
+    @Override
+    public CompletableFuture<NodeId> transferLeadership(NodeId target, long deadlineMs) {
+        return target.equals(self.id()) ? CompletableFuture.completedFuture(target) : alone();
+    }
+
+    @Override
+    public Membership membership() {
+        return new Membership(List.of(self), false, 0);
+    }
+
+    @Override
+    public List<FollowerProgress> followers() {
+        return List.of();
+    }
+
+    @Override
+    public CompletableFuture<Void> changeMembers(Membership from, List<Member> to) {
+        return alone();
+    }
+
+    private static <T> CompletableFuture<T> alone() {
+        return CompletableFuture.failedFuture(RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "a registry in memory has one member",
+                "start a quorum: omnirelay quorum up"));
+    }
+
+    @Override
+    public void checkpoint(Path directory) throws IOException {
+        try {
+            store.checkpoint(directory);
+        } catch (StorageException e) {
+            throw new IOException("the checkpoint could not be written to " + directory, e);
+        }
+    }
+
+    @Override
+    public void close() {
+        leaderChange.cancel(false);
+        sweeper.close();
+        proposer.close();
+        progress.close(Errors.noLeader("this node is shutting down", Optional.empty()));
+        executor.shutdown();
+    }
+}

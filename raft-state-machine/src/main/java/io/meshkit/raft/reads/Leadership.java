@@ -1,0 +1,31 @@
+package io.meshkit.raft.reads;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.NodeId;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A leader's own view at one moment.
+ *
+ * @param term           the term in which it leads
+ * @param committedIndex last entry that it knows to be committed; at least the first entry of its term
+ * @param voters         the voters of the current configuration and, during a change, those of the previous one: a
+ *                       majority of each must confirm
+ */
+public record Leadership(long term, long committedIndex, List<Set<NodeId>> voters) {
+    public interface Source {
+        /**
+         * This member's leadership.
+         *
+         * @throws RegistryException NO_LEADER if it does not lead or has not committed in its term
+         */
+        Leadership leadership();
+
+        /** Whether this member still leads in the term. */
+        boolean leadsIn(long term);
+
+        /** The error for a caller that asks a member that does not lead. */
+        RegistryException notLeading();
+    }
+}

@@ -1,0 +1,35 @@
+package io.meshkit.raft.writes;
+
+/** The outcome of an appended entry is unknown, or the entry was not appended. */
+public final class AppendException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    public enum Reason {
+        /** This member does not lead, or has stopped leading. */
+        NOT_LEADER,
+        /** Ratis has too many pending requests. */
+        BUSY,
+        /** The entry is larger than the log accepts. */
+        TOO_LARGE,
+        /** Anything else. */
+        FAILED
+    }
+
+    private final Reason reason;
+    private final boolean mayBeAppended;
+
+    /** @param mayBeAppended false only if the entry certainly never reached the log */
+    public AppendException(Reason reason, boolean mayBeAppended, Throwable cause) {
+        super(reason + ", may be appended: " + mayBeAppended, cause);
+        this.reason = reason;
+        this.mayBeAppended = mayBeAppended;
+    }
+
+    Reason reason() {
+        return reason;
+    }
+
+    boolean mayBeAppended() {
+        return mayBeAppended;
+    }
+}

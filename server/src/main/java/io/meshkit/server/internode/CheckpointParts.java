@@ -1,0 +1,72 @@
+package io.meshkit.server.internode;
+
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.CheckpointPart;
+import io.omnirelay.transport.Errors;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The parts of a checkpoint, as another member sends them.
+ *
+ * <p>The whole may take any time, but each part must arrive within a limit: {@link MemberChannels} notices a member
+ * whose machine is gone, but only this limit notices one whose disk hangs. Must be closed; otherwise the sender
+ * continues until its buffers are full, and serves no other member meanwhile. Thread: one.
+ */
+final class CheckpointParts implements Iterator<CheckpointPart>, AutoCloseable {
+    private final BlockingClientCall<?, CheckpointPart> call;
+    private final long partMs;
+    private @Nullable CheckpointPart next;
+
+    /** @param partMs longer than the sender needs to write the whole checkpoint, which it does before the first part */
+    CheckpointParts(BlockingClientCall<?, CheckpointPart> call, long partMs) {
+        this.call = call;
+        this.partMs = partMs;
+    }
+
+    /** @throws RegistryException if the member fails, or no part arrives in time */
+    @Override
+    public boolean hasNext() {
+        if (next == null) {
+            next = read();
+        }
+        return next != null;
+    }
+
+    private @Nullable CheckpointPart read() {
+        try {
+            return call.read(partMs, TimeUnit.MILLISECONDS);
+        } catch (StatusException e) {
+            throw Errors.of(e);
+        } catch (TimeoutException e) {
+            throw RegistryException.of(
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "no part of it came for " + partMs / 1_000 + " s",
+                    "look at the disk of the member that sends it");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "this node is shutting down", "");
+        }
+    }
+
+    @Override
+    public CheckpointPart next() {
+        CheckpointPart part = next == null ? read() : next;
+        next = null;
+        if (part == null) {
+            throw new NoSuchElementException();
+        }
+        return part;
+    }
+
+    @Override
+    public void close() {
+        call.cancel("the receiver needs no more of it", null);
+    }
+}

@@ -1,0 +1,212 @@
+package io.meshkit.server.internode;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.internal.v1.CheckpointPart;
+import io.meshkit.raft.Replica;
+import io.meshkit.storage.DurableFiles;
+import io.omnirelay.transport.Errors;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes a checkpoint and streams it to a member that has fallen too far behind.
+ *
+ * <p>Sends one at a time, at a limited rate and never faster than the receiver accepts, so that it costs the quorum
+ * little. Thread: any number; each transfer has its own virtual thread, because gRPC signals on the call's thread that
+ * the receiver is ready.
+ */
+final class CheckpointSender {
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointSender.class);
+    private static final int CHUNK_BYTES_MAX = 256 * 1024;
+    private static final int CHUNK_BYTES_MIN = 4 * 1024;
+
+    /**
+     * A receiver syncs each file before it accepts more, which takes time; but one whose machine is gone must not block
+     * the others.
+     */
+    private static final long TAKE_MS = 60_000;
+
+    private final Replica replica;
+    private final Path workDirectory;
+    private final LongSupplier rate;
+    private final long takeMs;
+    private final Semaphore one = new Semaphore(1);
+
+    /**
+     * @param workDirectory  on the file system of the store, so that a checkpoint can consist of hard links
+     * @param rate           bytes per second of the next transfer; 0: no limit
+     */
+    CheckpointSender(Replica replica, Path workDirectory, LongSupplier rate) {
+        this(replica, workDirectory, rate, TAKE_MS);
+    }
+
+    /** @param takeMs how long a receiver may accept nothing */
+    CheckpointSender(Replica replica, Path workDirectory, LongSupplier rate, long takeMs) {
+        this.replica = replica;
+        this.workDirectory = workDirectory;
+        this.rate = rate;
+        this.takeMs = takeMs;
+    }
+
+    /** @param known the feature level up to which the receiver can read a state */
+    void send(int known, ServerCallStreamObserver<CheckpointPart> observer) {
+        int level = replica.featureLevel();
+        if (FeatureLevel.ofMember(known) < level) {
+            observer.onError(Errors.toGrpc(RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the quorum has reached feature level " + level + ", which this member's version does not know",
+                    "start the member with the version of the others")));
+            return;
+        }
+        Transfer transfer = new Transfer(observer);
+        observer.setOnReadyHandler(transfer.ready::release);
+        observer.setOnCancelHandler(transfer::cancelled);
+        Thread.ofVirtual().name("checkpoint-sender").start(() -> run(transfer));
+    }
+
+    private void run(Transfer transfer) {
+        if (!one.tryAcquire()) {
+            transfer.observer.onError(Errors.toGrpc(RegistryException.of(
+                    ErrorCode.OVERLOADED, "another member is fetching a checkpoint", "try again in a while")));
+            return;
+        }
+        try {
+            Files.createDirectories(workDirectory);
+            Path directory = workDirectory.resolve("sending-" + System.nanoTime());
+            try {
+                replica.checkpoint(directory);
+                transfer.sendAll(directory);
+            } finally {
+                DurableFiles.deleteTree(directory);
+            }
+            transfer.observer.onCompleted();
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("sending a checkpoint failed", e);
+            transfer.fail(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            one.release();
+        }
+    }
+
+    /** One stream of parts. */
+    private final class Transfer {
+        private final ServerCallStreamObserver<CheckpointPart> observer;
+        private final Semaphore ready = new Semaphore(0);
+        private final CountDownLatch gone = new CountDownLatch(1);
+        private final MessageDigest manifest = Sha256.start();
+        private final long bytesPerSecond = rate.getAsLong();
+        // Smaller parts at a low rate: the receiver waits only so long for the next one.
+        private final int chunkBytes =
+                bytesPerSecond == 0 ? CHUNK_BYTES_MAX : Math.clamp(bytesPerSecond, CHUNK_BYTES_MIN, CHUNK_BYTES_MAX);
+        private final long startedNanos = System.nanoTime();
+        private long sentBytes;
+
+        Transfer(ServerCallStreamObserver<CheckpointPart> observer) {
+            this.observer = observer;
+        }
+
+        void cancelled() {
+            gone.countDown();
+            ready.release();
+        }
+
+        void sendAll(Path directory) throws IOException, InterruptedException {
+            List<Path> files;
+            try (Stream<Path> walk = Files.walk(directory)) {
+                files = walk.filter(Files::isRegularFile).sorted().toList();
+            }
+            long remainingBytes = 0;
+            for (Path file : files) {
+                remainingBytes += Files.size(file);
+            }
+            for (Path file : files) {
+                sendFile(directory.relativize(file).toString(), file, remainingBytes);
+                remainingBytes -= Files.size(file);
+            }
+            send(CheckpointPart.newBuilder()
+                    .setManifest(CheckpointPart.Manifest.newBuilder()
+                            .setFiles(files.size())
+                            .setSizeBytes(sentBytes)
+                            .setSha256(ByteString.copyFrom(manifest.digest())))
+                    .build());
+            LOG.info("sent a checkpoint of {} files, {} bytes", files.size(), sentBytes);
+        }
+
+        private void sendFile(String path, Path file, long remainingBytes) throws IOException, InterruptedException {
+            send(CheckpointPart.newBuilder()
+                    .setBegin(CheckpointPart.FileBegin.newBuilder()
+                            .setPath(path)
+                            .setSizeBytes(Files.size(file))
+                            .setRemainingBytes(remainingBytes))
+                    .build());
+            MessageDigest content = Sha256.start();
+            try (InputStream in = Files.newInputStream(file)) {
+                for (byte[] chunk = in.readNBytes(chunkBytes); chunk.length > 0; chunk = in.readNBytes(chunkBytes)) {
+                    content.update(chunk);
+                    send(CheckpointPart.newBuilder()
+                            .setData(UnsafeByteOperations.unsafeWrap(chunk))
+                            .build());
+                    sentBytes += chunk.length;
+                    throttle();
+                }
+            }
+            byte[] hash = content.digest();
+            manifest.update(path.getBytes(StandardCharsets.UTF_8));
+            manifest.update(hash);
+            send(CheckpointPart.newBuilder()
+                    .setEnd(CheckpointPart.FileEnd.newBuilder().setSha256(ByteString.copyFrom(hash)))
+                    .build());
+        }
+
+        private void send(CheckpointPart part) throws IOException, InterruptedException {
+            while (!observer.isReady()) {
+                if (observer.isCancelled()) {
+                    throw new IOException("the receiver has gone");
+                }
+                if (!ready.tryAcquire(takeMs, TimeUnit.MILLISECONDS)) {
+                    throw new IOException("the receiver has taken nothing for " + takeMs + " ms");
+                }
+            }
+            observer.onNext(part);
+        }
+
+        private void throttle() throws IOException, InterruptedException {
+            if (bytesPerSecond > 0) {
+                double dueNanos = sentBytes * 1e9 / bytesPerSecond;
+                long aheadNanos = (long) dueNanos - (System.nanoTime() - startedNanos);
+                if (aheadNanos > 0 && gone.await(aheadNanos, TimeUnit.NANOSECONDS)) {
+                    throw new IOException("the receiver has gone");
+                }
+            }
+        }
+
+        void fail(Exception cause) {
+            if (!observer.isCancelled()) {
+                observer.onError(Errors.toGrpc(
+                        cause instanceof RegistryException known
+                                ? known
+                                : RegistryException.of(
+                                        ErrorCode.INTERNAL, "the checkpoint could not be sent", "see the log", cause)));
+            }
+        }
+    }
+}

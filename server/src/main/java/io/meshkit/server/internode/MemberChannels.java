@@ -1,0 +1,169 @@
+package io.meshkit.server.internode;
+
+import io.grpc.ConnectivityState;
+import io.grpc.ManagedChannel;
+import io.grpc.netty.NettyChannelBuilder;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.CurrentTermRequest;
+import io.meshkit.internal.v1.CurrentTermResponse;
+import io.meshkit.internal.v1.NodeServiceGrpc;
+import io.meshkit.internal.v1.NodeServiceGrpc.NodeServiceStub;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.members.MemberDirectory;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One persistent connection to each other member.
+ *
+ * <p>A connection that was cut without a reset looks open while the kernel keeps retransmitting, which takes many
+ * minutes. So a silent member is sent a request, and if nothing arrives, its connection is closed, which ends the calls
+ * in progress, and a new one is opened. gRPC's own keep-alive is too slow for that: it raises every interval below 10 s
+ * to 10 s.
+ *
+ * <p>Thread: any number.
+ */
+public final class MemberChannels implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberChannels.class);
+
+    /**
+     * Checked this often, so that a member that has just come back need not wait for gRPC's own backoff, which grows to
+     * minutes.
+     */
+    private static final long LOOK_MS = 100;
+
+    private static final int LOOKS_BEFORE_ASKING = 20;
+    private static final int LOOKS_BEFORE_CLOSING = 40;
+
+    private final MemberDirectory directory;
+    private final MemberTls tls;
+    private final Executor executor;
+    private final Map<NodeId, Link> links = new ConcurrentHashMap<>();
+    private final ScheduledExecutorService looker = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("node-reconnect").factory());
+    private volatile Consumer<NodeId> onSilence = member -> {};
+
+    private record Link(String address, ManagedChannel channel, Silence silence) {}
+
+    private MemberChannels(MemberDirectory directory, MemberTls tls, Executor executor) {
+        this.directory = directory;
+        this.tls = tls;
+        this.executor = executor;
+        var unused = looker.scheduleWithFixedDelay(this::look, LOOK_MS, LOOK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /**
+     * @param directory knows the members' addresses
+     * @param executor  runs callbacks
+     */
+    public static MemberChannels open(MemberDirectory directory, MemberTls tls, Executor executor) {
+        return new MemberChannels(directory, tls, executor);
+    }
+
+    /** The listener is called for each member that has been silent for 4 s, and again every 4 s; it must be quick. */
+    public void onSilence(Consumer<NodeId> listener) {
+        onSilence = listener;
+    }
+
+    private Link connect(NodeId node, String address) {
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, colon);
+        Silence silence = new Silence();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(
+                        host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
+                        Integer.parseInt(address.substring(colon + 1)))
+                .sslContext(tls.client(node.value()))
+                .executor(executor)
+                .intercept(silence)
+                .idleTimeout(30, TimeUnit.DAYS)
+                .flowControlWindow(NodeService.WINDOW_BYTES)
+                .maxInboundMessageSize(NodeService.MESSAGE_BYTES_MAX)
+                .disableRetry()
+                .build();
+        return new Link(address, channel, silence);
+    }
+
+    /** @throws RegistryException NO_LEADER if the node's address is not known; nothing was sent */
+    ManagedChannel to(NodeId member) {
+        String address = directory
+                .nodeAddress(member)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NO_LEADER, "it is not known where " + member + " is", "try again in a moment"));
+        Link link = links.compute(member, (node, known) -> {
+            if (known != null && known.address().equals(address)) {
+                return known;
+            }
+            if (known != null) {
+                known.channel().shutdown();
+            }
+            return connect(node, address);
+        });
+        return link.channel();
+    }
+
+    /** Closes the connection to the node; a new one is opened when needed. Calls in progress fail. */
+    public void disconnect(NodeId member) {
+        Link link = links.remove(member);
+        if (link != null) {
+            link.channel().shutdownNow();
+        }
+    }
+
+    private void look() {
+        try {
+            lookAtAll();
+        } catch (RuntimeException e) {
+            LOG.error("the connections to the other members cannot be looked at", e);
+        }
+    }
+
+    private void lookAtAll() {
+        for (Map.Entry<NodeId, Link> entry : links.entrySet()) {
+            NodeId member = entry.getKey();
+            Link link = entry.getValue();
+            if (directory.find(member).isEmpty()) {
+                links.remove(member, link);
+                link.channel().shutdown();
+                continue;
+            }
+            // Asking for the state makes an idle channel connect.
+            ConnectivityState state = link.channel().getState(true);
+            if (state == ConnectivityState.TRANSIENT_FAILURE) {
+                link.channel().resetConnectBackoff();
+            }
+            int looks = link.silence().look();
+            if (looks >= LOOKS_BEFORE_CLOSING) {
+                // Replaces connections that are still being opened, too: the kernel retries a new one sooner than an
+                // old one.
+                links.computeIfPresent(
+                        member, (same, known) -> known == link ? connect(member, link.address()) : known);
+                link.channel().shutdownNow();
+                onSilence.accept(member);
+            } else if (looks % LOOKS_BEFORE_ASKING == 0 && state == ConnectivityState.READY) {
+                ask(link.channel());
+            }
+        }
+    }
+
+    /** Any answer counts as a sign of life. */
+    private static void ask(ManagedChannel channel) {
+        var unused = GrpcPeerRpc.<NodeServiceStub, CurrentTermResponse>call(
+                () -> NodeServiceGrpc.newStub(channel)
+                        .withDeadlineAfter(LOOKS_BEFORE_CLOSING * LOOK_MS, TimeUnit.MILLISECONDS),
+                (stub, observer) -> stub.currentTerm(CurrentTermRequest.getDefaultInstance(), observer));
+    }
+
+    @Override
+    public void close() {
+        looker.close();
+        links.values().forEach(link -> link.channel().shutdownNow());
+    }
+}

@@ -1,0 +1,85 @@
+package io.meshkit.server.internode;
+
+import io.grpc.stub.StreamObserver;
+import io.meshkit.internal.v1.ChangeMembersRequest;
+import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.internal.v1.GreetRequest;
+import io.meshkit.internal.v1.GreetResponse;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc;
+import io.meshkit.internal.v1.MembersRequest;
+import io.meshkit.internal.v1.MembersResponse;
+import io.meshkit.internal.v1.ReturnRequest;
+import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.Incarnations;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.bootstrap.RenewalAnswers;
+import io.meshkit.server.members.MemberAnswers;
+import io.meshkit.server.members.Upgrades;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.v1.ChangeQuorumMembersResponse;
+import io.meshkit.v1.FinalizeUpgradeResponse;
+import io.meshkit.v1.JoinResponse;
+import io.meshkit.v1.ListQuorumMembersRequest;
+import io.meshkit.v1.ListQuorumMembersResponse;
+import io.meshkit.v1.RenewCertificateRequest;
+
+/** Answers other nodes about members. Thread: any number of virtual ones; changes block. */
+public final class MemberNodeService extends MemberNodeServiceGrpc.MemberNodeServiceImplBase {
+    private static final long TIMEOUT_MS = 10_000;
+
+    private final Replica replica;
+    private final MemberAnswers answers;
+    private final Upgrades upgrades;
+    private final RenewalAnswers renewals;
+
+    public MemberNodeService(Replica replica, MemberAnswers answers, Upgrades upgrades, RenewalAnswers renewals) {
+        this.upgrades = upgrades;
+        this.replica = replica;
+        this.answers = answers;
+        this.renewals = renewals;
+    }
+
+    @Override
+    public void members(MembersRequest request, StreamObserver<MembersResponse> observer) {
+        LeaseNodeService.answer(observer, () -> answers.members(NodeGate.CALLER.get(), request.getRevision()));
+    }
+
+    @Override
+    public void list(ListQuorumMembersRequest request, StreamObserver<ListQuorumMembersResponse> observer) {
+        LeaseNodeService.answer(observer, answers::listAsLeader);
+    }
+
+    @Override
+    public void change(ChangeMembersRequest request, StreamObserver<ChangeQuorumMembersResponse> observer) {
+        LeaseNodeService.answer(observer, () -> answers.change(request, Deadline.ofCall(TIMEOUT_MS)));
+    }
+
+    @Override
+    public void finishUpgrade(FinalizeRequest request, StreamObserver<FinalizeUpgradeResponse> observer) {
+        LeaseNodeService.answer(observer, () -> upgrades.finish(request, Deadline.ofCall(TIMEOUT_MS)));
+    }
+
+    @Override
+    public void greet(GreetRequest request, StreamObserver<GreetResponse> observer) {
+        LeaseNodeService.answer(observer, () -> {
+            Incarnations starts = new Incarnations(request.getAbsentSince(), request.getCount(), request.getIdsList());
+            return GreetResponse.newBuilder()
+                    .setObjection(replica.greeted(NodeGate.CALLER.get(), starts).orElse(""))
+                    .build();
+        });
+    }
+
+    @Override
+    public void return_(ReturnRequest request, StreamObserver<ReturnResponse> observer) {
+        LeaseNodeService.answer(
+                observer, () -> answers.comeBack(NodeGate.CALLER.get(), request, Deadline.ofCall(TIMEOUT_MS)));
+    }
+
+    @Override
+    public void renew(RenewCertificateRequest request, StreamObserver<JoinResponse> observer) {
+        LeaseNodeService.answer(
+                observer,
+                () -> renewals.renew(
+                        request, NodeGate.CALLER.get(), NodeGate.CERTIFICATE.get(), Deadline.ofCall(TIMEOUT_MS)));
+    }
+}

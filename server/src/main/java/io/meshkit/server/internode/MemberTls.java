@@ -1,0 +1,164 @@
+package io.meshkit.server.internode;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RaftTls;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.internode.MemberRevocationCheck.Standing;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.omnirelay.transport.ServerTls;
+import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.tls.OneKey;
+import io.omnirelay.transport.tls.PemMaterial;
+import io.omnirelay.transport.tls.ReloadableManagers;
+import io.omnirelay.transport.tls.ReloadableSslContext;
+import io.omnirelay.transport.tls.TlsFiles;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import javax.net.ssl.SSLException;
+
+/**
+ * Mutual TLS 1.3 between members, on the node port and on the Raft port. Certificates are replaced all at once, for new
+ * connections. TLS sessions are never resumed, because then the other side's certificate would not be checked again.
+ * Thread: any.
+ */
+public final class MemberTls {
+    /** @param clients by node, created when the node is first called */
+    private record Contexts(SslContext server, ServerTls material, Map<String, SslContext> clients) {}
+
+    private final ServerConfig config;
+    private final MemberRevocationCheck standing;
+    private final ReloadableManagers raft;
+    private final OutgoingConnections toRaftPorts = new OutgoingConnections();
+    private final OutgoingConnections toNodePorts = new OutgoingConnections();
+    private volatile Contexts current;
+
+    private MemberTls(ServerConfig config, MemberRevocationCheck standing, ServerTls tls) {
+        this.config = config;
+        this.standing = standing;
+        this.raft = new ReloadableManagers(tls);
+        this.current = contexts(tls);
+    }
+
+    /**
+     * Reads the files of the configuration.
+     *
+     * @param standing knows the certificates that are no longer valid
+     * @throws IOException if a file cannot be read
+     * @throws IllegalArgumentException if the certificates are not valid
+     */
+    public static MemberTls open(ServerConfig config, MemberRevocationCheck standing) throws IOException {
+        return new MemberTls(config, standing, files(config).read());
+    }
+
+    public static TlsFiles files(ServerConfig config) {
+        return new TlsFiles(
+                config.raftTls().certificate(),
+                config.raftTls().key(),
+                config.raftTls().ca(),
+                List.of());
+    }
+
+    /** @throws IllegalArgumentException if the certificates are not valid; then nothing has changed */
+    public void use(ServerTls tls) {
+        Contexts next = contexts(tls);
+        raft.replace(tls);
+        current = next;
+    }
+
+    /** For Ratis, which creates its TLS contexts only once. */
+    public RaftTls.Live raft() {
+        return new RaftTls.Live(
+                raft.keyManager(), new StandingTrust(raft.trustManager(), standing, toRaftPorts), standing);
+    }
+
+    /**
+     * Closes the connections that this node has opened to nodes whose certificates are no longer valid. On connections
+     * that those nodes have opened, each call and message is refused.
+     *
+     * @return those nodes; the caller must close the rest of their connections
+     */
+    public Set<NodeId> cutOff() {
+        Set<X509Certificate> out = new HashSet<>(toRaftPorts.cut(shown -> standing.of(shown) != Standing.GOOD));
+        // Removed nodes are still served on the node port, where they learn that they were removed.
+        out.addAll(toNodePorts.cut(shown -> standing.of(shown) == Standing.REVOKED));
+        return out.stream()
+                .map(standing::node)
+                .flatMap(Optional::stream)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** Accepts every node whose certificate members trust; {@link NodeGate} decides what it may call. */
+    SslContext server() {
+        return new ReloadableSslContext(() -> current.server());
+    }
+
+    /** Accepts only that node. */
+    SslContext client(String node) {
+        return new ReloadableSslContext(() -> {
+            Contexts now = current;
+            return now.clients().computeIfAbsent(node, name -> client(now.material(), name));
+        });
+    }
+
+    private SslContext client(ServerTls tls, String node) {
+        try {
+            return client(tls.main(), config.spiffeId(node)::equals);
+        } catch (SSLException | GeneralSecurityException e) {
+            throw new IllegalStateException("the TLS material of the member does not hold any more", e);
+        }
+    }
+
+    private Contexts contexts(ServerTls tls) {
+        try {
+            // Created once here, so that invalid certificates are refused before anything changes.
+            client(tls.main(), config.spiffeId(config.node())::equals);
+            String anyNode = config.spiffeId("");
+            return new Contexts(server(tls.main(), id -> id.startsWith(anyNode)), tls, new ConcurrentHashMap<>());
+        } catch (SSLException | GeneralSecurityException e) {
+            throw new IllegalArgumentException("The TLS material of the member does not hold: " + e.getMessage(), e);
+        }
+    }
+
+    private SslContext server(TlsMaterial tls, Predicate<String> members)
+            throws SSLException, GeneralSecurityException {
+        SslContextBuilder builder = SslContextBuilder.forServer(OneKey.of(tls))
+                .trustManager(MemberTrust.of(authorities(tls), members, standing, toNodePorts))
+                .clientAuth(ClientAuth.REQUIRE)
+                .protocols("TLSv1.3");
+        return unresumed(GrpcSslContexts.configure(builder, SslProvider.OPENSSL).build());
+    }
+
+    private SslContext client(TlsMaterial tls, Predicate<String> member) throws SSLException, GeneralSecurityException {
+        SslContextBuilder builder = SslContextBuilder.forClient()
+                .keyManager(OneKey.of(tls))
+                .trustManager(MemberTrust.of(authorities(tls), member, standing, toNodePorts))
+                .protocols("TLSv1.3");
+        return unresumed(GrpcSslContexts.configure(builder, SslProvider.OPENSSL).build());
+    }
+
+    private static SslContext unresumed(SslContext context) {
+        ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
+        return context;
+    }
+
+    /** A member always has trusted CAs. */
+    private static X509Certificate[] authorities(TlsMaterial tls) {
+        return PemMaterial.certificates(Objects.requireNonNull(tls.trustedCaPem()));
+    }
+}

@@ -1,0 +1,132 @@
+package io.meshkit.server.internode;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.Grpc;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.query.MemberRows;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.access.Spiffe;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.QuorumMemberRecord.State;
+import io.omnirelay.transport.Errors;
+import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Decides which node may call what. A certificate that members trust says which node it is, not that it is a member: it
+ * may be about to join, or may have been removed. A revoked certificate gives no access.
+ *
+ * <p>Calls about terms and members are open to all nodes: a member whose log lags may not know a newer member yet,
+ * which may lead and need its answer. So are the calls by which a member that has lost its data comes back. Calls that
+ * write or hand out state are for members only, except that joining nodes may fetch the checkpoint; that is checked
+ * again with every part. Thread: any number.
+ */
+final class NodeGate implements ServerInterceptor {
+    /** The calling node. */
+    static final Context.Key<NodeId> CALLER = Context.key("meshkit-node");
+
+    /** The certificate of the calling node. */
+    static final Context.Key<X509Certificate> CERTIFICATE = Context.key("meshkit-node-certificate");
+
+    /** Open to removed nodes, too: it tells them that they were removed. */
+    private static final String MEMBERS = "meshkit.internal.v1.MemberNodeService/Members";
+
+    private static final Set<String> OPEN = Set.of(
+            MEMBERS,
+            "meshkit.internal.v1.MemberNodeService/Greet",
+            "meshkit.internal.v1.MemberNodeService/Return",
+            "meshkit.internal.v1.NodeService/CurrentTerm",
+            "meshkit.internal.v1.NodeService/ReadIndex",
+            "meshkit.internal.v1.NodeService/Status");
+    private static final String CHECKPOINT = "meshkit.internal.v1.NodeService/FetchCheckpoint";
+
+    private final Replica replica;
+    private final MemberRevocationCheck standing;
+    private final InstantSource clock;
+
+    NodeGate(Replica replica, MemberRevocationCheck standing, InstantSource clock) {
+        this.replica = replica;
+        this.standing = standing;
+        this.clock = clock;
+    }
+
+    @Override
+    public <Q, R> ServerCall.Listener<Q> interceptCall(
+            ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        Optional<X509Certificate> shown =
+                Spiffe.certificateOfPeer(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION), clock.instant());
+        Optional<NodeId> caller = shown.flatMap(standing::node);
+        String method = call.getMethodDescriptor().getFullMethodName();
+        if (caller.isEmpty() || !may(caller.get(), shown.get(), method)) {
+            // NO_LEADER, because nothing was done, and the node's client may try another node.
+            return Errors.refuse(
+                    call, refusal(caller.map(NodeId::value).orElse("a node without a certificate that is valid now")));
+        }
+        Context context = Context.current().withValues(CALLER, caller.get(), CERTIFICATE, shown.get());
+        return Contexts.interceptCall(
+                context,
+                method.equals(CHECKPOINT) ? new Parts<>(call, caller.get(), shown.get()) : call,
+                headers,
+                next);
+    }
+
+    private static RegistryException refusal(String caller) {
+        return RegistryException.of(
+                ErrorCode.NO_LEADER,
+                caller + " is no member of this quorum, or its certificate was revoked",
+                "add it: omnirelay quorum members add");
+    }
+
+    /** Checks again with each part, because a transfer takes minutes. */
+    private final class Parts<Q, R> extends SimpleForwardingServerCall<Q, R> {
+        private final NodeId caller;
+        private final X509Certificate shown;
+
+        Parts(ServerCall<Q, R> call, NodeId caller, X509Certificate shown) {
+            super(call);
+            this.caller = caller;
+            this.shown = shown;
+        }
+
+        @Override
+        public void sendMessage(R part) {
+            if (!may(caller, shown, CHECKPOINT)) {
+                throw refusal(caller.value());
+            }
+            super.sendMessage(part);
+        }
+    }
+
+    private boolean may(NodeId caller, X509Certificate shown, String method) {
+        return switch (standing.of(shown)) {
+            case GOOD -> mayIfGood(caller, method);
+            case REMOVED -> method.equals(MEMBERS);
+            case REVOKED -> false;
+        };
+    }
+
+    private boolean mayIfGood(NodeId caller, String method) {
+        return OPEN.contains(method)
+                || replica.membership().contains(caller)
+                || (method.equals(CHECKPOINT) && isJoining(caller));
+    }
+
+    /** Joining for the first time, or coming back after it has lost its data. */
+    private boolean isJoining(NodeId caller) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return MemberRows.find(view, caller.value())
+                    .filter(record -> record.getState() == State.JOINING || record.getState() == State.MEMBER)
+                    .isPresent();
+        }
+    }
+}

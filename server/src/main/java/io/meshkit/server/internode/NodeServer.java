@@ -1,0 +1,83 @@
+package io.meshkit.server.internode;
+
+import io.grpc.BindableService;
+import io.grpc.Server;
+import io.grpc.netty.NettyServerBuilder;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.tracing.Tracing;
+import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.server.verbs.status.QuorumStatus;
+import io.meshkit.storage.DurableFiles;
+import io.omnirelay.transport.BindFailedException;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** The server on the node port. */
+public final class NodeServer implements AutoCloseable {
+    private final Server server;
+
+    private NodeServer(Server server) {
+        this.server = server;
+    }
+
+    /**
+     * @param more more services for members, beside {@link NodeService}
+     * @throws IOException if the port is taken
+     */
+    public static NodeServer start(
+            ServerConfig config,
+            MemberTls tls,
+            MemberRevocationCheck standing,
+            Replica replica,
+            Leadership leadership,
+            QuorumStatus status,
+            LeaderLog log,
+            LongSupplier checkpointBytesPerSecond,
+            List<BindableService> more,
+            Tracing tracing,
+            InstantSource clock,
+            Executor executor)
+            throws IOException {
+        Path workDirectory = config.dataDirectory().resolve("sending");
+        // Left over from a transfer when the process died.
+        DurableFiles.deleteTree(workDirectory);
+        CheckpointSender checkpoints = new CheckpointSender(replica, workDirectory, checkpointBytesPerSecond);
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(
+                        config.listen().host(), config.listen().nodePort()))
+                .sslContext(tls.server())
+                .executor(executor)
+                .permitKeepAliveTime(500, TimeUnit.MILLISECONDS)
+                .permitKeepAliveWithoutCalls(true)
+                .flowControlWindow(NodeService.WINDOW_BYTES)
+                .maxInboundMessageSize(NodeService.MESSAGE_BYTES_MAX)
+                .addService(new NodeService(replica, leadership, status, checkpoints, log));
+        more.forEach(builder::addService);
+        tracing.ofMembers().forEach(builder::intercept);
+        builder.intercept(standing.disturbance());
+        // Added last, so it runs first.
+        builder.intercept(new NodeGate(replica, standing, clock));
+        Server server = builder.build();
+        try {
+            return new NodeServer(server.start());
+        } catch (IOException e) {
+            throw new BindFailedException(
+                    "node-to-node calls",
+                    config.listen().host(),
+                    config.listen().nodePort(),
+                    e);
+        }
+    }
+
+    @Override
+    public void close() {
+        server.shutdownNow();
+    }
+}

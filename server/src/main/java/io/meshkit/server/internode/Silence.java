@@ -1,0 +1,52 @@
+package io.meshkit.server.internode;
+
+import io.grpc.CallOptions;
+import io.grpc.Channel;
+import io.grpc.ClientCall;
+import io.grpc.ClientInterceptor;
+import io.grpc.ClientStreamTracer;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Measures how long nothing has arrived from a member, on any call.
+ *
+ * <p>Counts checks instead of reading a clock, so that a node that was itself stopped does not think that the others
+ * are silent. Thread: any number.
+ */
+final class Silence extends ClientStreamTracer.Factory implements ClientInterceptor {
+    private final AtomicInteger looks = new AtomicInteger();
+    private final ClientStreamTracer ears = new ClientStreamTracer() {
+        @Override
+        public void inboundHeaders() {
+            looks.set(0);
+        }
+
+        @Override
+        public void inboundTrailers(Metadata trailers) {
+            looks.set(0);
+        }
+
+        /** Called for parts of a message, too. */
+        @Override
+        public void inboundWireSize(long bytes) {
+            looks.set(0);
+        }
+    };
+
+    /** Counts one more check; returns the number of checks since something arrived. */
+    int look() {
+        return looks.incrementAndGet();
+    }
+
+    @Override
+    public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
+        return next.newCall(method, options.withStreamTracerFactory(this));
+    }
+
+    @Override
+    public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+        return ears;
+    }
+}

@@ -1,0 +1,55 @@
+package io.meshkit.server.lifecycle;
+
+import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** All hooks of the process as one. A hook that fails does not keep the others from being told. */
+public final class Hooks implements ServerHook {
+    private final List<ServerHook> all;
+
+    public Hooks(List<ServerHook> all) {
+        this.all = List.copyOf(all);
+    }
+
+    private synchronized void tell(Consumer<ServerHook> call) {
+        for (ServerHook hook : all) {
+            try {
+                call.accept(hook);
+            } catch (RuntimeException e) {
+                log().warn("a hook of the server failed", e);
+            }
+        }
+    }
+
+    /** Not a constant: the first steps come before logging is set up. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(Hooks.class);
+    }
+
+    @Override
+    public void starting(String step) {
+        tell(hook -> hook.starting(step));
+    }
+
+    @Override
+    public void started() {
+        tell(ServerHook::started);
+    }
+
+    @Override
+    public void ready() {
+        tell(ServerHook::ready);
+    }
+
+    @Override
+    public void alive() {
+        tell(ServerHook::alive);
+    }
+
+    @Override
+    public void stopping() {
+        tell(ServerHook::stopping);
+    }
+}

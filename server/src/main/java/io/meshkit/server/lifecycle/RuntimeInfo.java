@@ -1,0 +1,47 @@
+package io.meshkit.server.lifecycle;
+
+import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+
+/** What this process runs on, as one line for the log: the first questions when a node is slow or fails. */
+public final class RuntimeInfo {
+    private static final Path LIMITS = Path.of("/proc/self/limits");
+    private static final String OPEN_FILES = "Max open files";
+
+    private RuntimeInfo() {}
+
+    /** @param data an existing directory */
+    public static String describe(Path data) throws IOException {
+        Runtime runtime = Runtime.getRuntime();
+        FileStore disk = Files.getFileStore(data);
+        return String.format(
+                Locale.ROOT,
+                "%s %s, Java %s, %d processors, %d MiB of heap at most, %s open files at most, data on %s with %d MiB free",
+                System.getProperty("os.name"),
+                System.getProperty("os.arch"),
+                Runtime.version(),
+                runtime.availableProcessors(),
+                runtime.maxMemory() >> 20,
+                openFilesMax(),
+                disk.type(),
+                disk.getUsableSpace() >> 20);
+    }
+
+    /** The soft limit, which counts; only Linux says it. */
+    private static String openFilesMax() {
+        try {
+            List<String> limits = Files.exists(LIMITS) ? Files.readAllLines(LIMITS) : List.of();
+            return limits.stream()
+                    .filter(line -> line.startsWith(OPEN_FILES))
+                    .map(line -> line.substring(OPEN_FILES.length()).strip().split("\\s+")[0])
+                    .findFirst()
+                    .orElse("an unknown number of");
+        } catch (IOException e) {
+            return "an unknown number of";
+        }
+    }
+}

@@ -1,0 +1,120 @@
+package io.meshkit.server.lifecycle;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.raft.StartupException;
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.FileProblem;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The steps of one start, in order. Each has a name and is timed, so that a start that fails or takes long says where.
+ *
+ * <p>A step returns what it has made, complete, for the steps after it. Thread: one, unless a method says otherwise.
+ */
+public final class StartSequence {
+    private final LongSupplier nanoTime;
+    private final ServerHook hook;
+    private final long beganNanos;
+    private final List<Timed> steps = new ArrayList<>();
+    private Optional<String> failure = Optional.empty();
+    private volatile long startedNanos;
+    private volatile long readyNanos;
+
+    /** One step. @throws IllegalArgumentException like an IOException: something given from outside does not hold */
+    @FunctionalInterface
+    public interface Step<T> {
+        T run() throws ConfigException, StartupException, IOException;
+    }
+
+    /** A step that makes nothing. */
+    @FunctionalInterface
+    public interface Action {
+        void run() throws ConfigException, StartupException, IOException;
+    }
+
+    private record Timed(String name, long nanos) {}
+
+    public StartSequence(LongSupplier nanoTime, ServerHook hook) {
+        this.nanoTime = nanoTime;
+        this.hook = hook;
+        this.beganNanos = nanoTime.getAsLong();
+    }
+
+    /**
+     * Runs the next step.
+     *
+     * @throws StartupException also for an I/O error or an illegal argument
+     */
+    public <T> T step(String name, Step<T> step) throws ConfigException, StartupException {
+        hook.starting(name);
+        long from = nanoTime.getAsLong();
+        boolean done = false;
+        try {
+            T made = step.run();
+            done = true;
+            return made;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new StartupException(FileProblem.of(e), "see the cause", e);
+        } finally {
+            long nanos = nanoTime.getAsLong() - from;
+            steps.add(new Timed(name, nanos));
+            if (!done) {
+                failure = Optional.of("step '" + name + "' failed after " + ms(nanos) + " ms");
+            }
+        }
+    }
+
+    public void run(String name, Action action) throws ConfigException, StartupException {
+        step(name, () -> {
+            action.run();
+            return true;
+        });
+    }
+
+    /** The step that failed, and after which time. */
+    public Optional<String> failure() {
+        return failure;
+    }
+
+    /** Logs the times, shows them as metrics, and tells the hook that everything runs. */
+    public void complete(MetricRegistry metrics) {
+        for (Timed step : steps) {
+            metrics.register("meshkit_start_step_seconds{step=\"" + step.name() + "\"}", (Gauge<Number>)
+                    () -> step.nanos() / 1e9);
+        }
+        metrics.register("meshkit_start_step_seconds{step=\"readiness\"}", (Gauge<Number>) () -> readyNanos / 1e9);
+        log().info(
+                        "started in {} ms: {}",
+                        ms(nanoTime.getAsLong() - beganNanos),
+                        steps.stream()
+                                .map(step -> step.name() + " " + ms(step.nanos()))
+                                .collect(Collectors.joining(", ")));
+        startedNanos = nanoTime.getAsLong();
+        hook.started();
+    }
+
+    /** The node is ready, which is the last step. Thread: any. */
+    void ready() {
+        readyNanos = nanoTime.getAsLong() - startedNanos;
+        log().info("ready {} ms after the start began", ms(nanoTime.getAsLong() - beganNanos));
+        hook.ready();
+    }
+
+    /** Not a constant: the first steps come before logging is set up. */
+    private static Logger log() {
+        return LoggerFactory.getLogger(StartSequence.class);
+    }
+
+    private static long ms(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(nanos);
+    }
+}

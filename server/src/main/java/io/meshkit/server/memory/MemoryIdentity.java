@@ -1,0 +1,100 @@
+package io.meshkit.server.memory;
+
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.storage.DurableFiles;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.time.YearMonth;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+
+/**
+ * The identity of registries in memory: the certificate of their node, and its authorities. All registries of one user
+ * share it for a month, because making it takes a third of the start-up time.
+ *
+ * @param directory of the files; only its owner has access
+ */
+public record MemoryIdentity(Path directory, String clusterId) {
+    private static final Duration VALIDITY = Duration.ofDays(90);
+    private static final String CLUSTER_ID = "cluster.id";
+
+    /**
+     * This month's identity, created by the first process that needs it.
+     *
+     * @param cache created if missing
+     */
+    public static MemoryIdentity in(Path cache) throws IOException {
+        // Clients check these certificates against the real time, whatever the clock of a registry says.
+        YearMonth month = YearMonth.from(NodeClock.system().instant().atZone(ZoneOffset.UTC));
+        Path directory = cache.resolve("identity-" + month);
+        if (!Files.isDirectory(directory)) {
+            SecretFiles.createDirectories(cache);
+            Path fresh = Files.createTempDirectory(cache, "new-identity-");
+            try {
+                make(fresh);
+                Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
+            } catch (AtomicMoveNotSupportedException e) {
+                throw e;
+            } catch (FileSystemException e) {
+                if (!Files.isDirectory(directory)) {
+                    throw e;
+                }
+                // Another process was faster.
+            } finally {
+                DurableFiles.deleteTree(fresh);
+            }
+        }
+        return new MemoryIdentity(directory, Files.readString(directory.resolve(CLUSTER_ID)));
+    }
+
+    private static void make(Path directory) throws IOException {
+        String clusterId = UUID.randomUUID().toString();
+        String node = "spiffe://" + clusterId + "/node/" + MemoryFiles.NODE;
+        CertificateAuthority servers = CertificateAuthority.create("MeshKit test CA " + clusterId, VALIDITY);
+        CertificateAuthority workloads = CertificateAuthority.create("MeshKit test workload CA " + clusterId, VALIDITY);
+        Credential server = servers.issue(
+                CertificateRequest.forServer(MemoryFiles.NODE, List.of(MemoryFiles.HOST), node, VALIDITY));
+        String ca = servers.root().certificatePem();
+        String workloadCa = workloads.root().certificatePem();
+        MemoryFiles.write(
+                directory,
+                Map.of(
+                        CLUSTER_ID,
+                        clusterId,
+                        "ca.pem",
+                        ca,
+                        "client-ca.pem",
+                        ca + workloadCa,
+                        "server.pem",
+                        server.certificatePem(),
+                        "server.key",
+                        server.privateKeyPem(),
+                        "issuer.pem",
+                        workloadCa,
+                        "issuer.key",
+                        workloads.root().privateKeyPem()));
+    }
+
+    /** The path of the file, quoted for YAML. */
+    String quoted(String file) {
+        return '"'
+                + directory
+                        .resolve(file)
+                        .toAbsolutePath()
+                        .toString()
+                        .replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                + '"';
+    }
+}

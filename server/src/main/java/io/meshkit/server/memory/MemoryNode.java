@@ -1,0 +1,141 @@
+package io.meshkit.server.memory;
+
+import io.meshkit.domain.StateReset;
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.RaftLimits;
+import io.meshkit.raft.StartupException;
+import io.meshkit.raft.memory.MemoryReplica;
+import io.meshkit.server.clock.AdjustableClock;
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.lifecycle.Closing;
+import io.meshkit.server.members.MemberDirectory;
+import io.meshkit.server.members.QuorumMembers;
+import io.meshkit.server.observe.EntryMetrics;
+import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.reload.Reloader;
+import io.meshkit.server.wiring.AppliedEntries;
+import io.meshkit.server.wiring.ClientService;
+import io.meshkit.server.wiring.ClientState;
+import io.meshkit.server.wiring.NodeAnswers;
+import io.meshkit.server.wiring.NodeContext;
+import io.meshkit.server.wiring.RegistryState;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.StoreView;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A registry in memory: {@link ClientService}, as in every node, over a quorum of one member. Thread: one, except for
+ * the calls of clients.
+ */
+public final class MemoryNode implements AutoCloseable {
+    private static final long READY_LIMIT_NANOS = Duration.ofSeconds(100).toNanos();
+
+    private final Closing closing;
+    private final AdjustableClock clock;
+    private final MemoryReplica replica;
+    private final ClientState clients;
+    private final NodeAnswers answers;
+
+    private MemoryNode(
+            Closing closing, AdjustableClock clock, MemoryReplica replica, ClientState clients, NodeAnswers answers) {
+        this.closing = closing;
+        this.clock = clock;
+        this.replica = replica;
+        this.clients = clients;
+        this.answers = answers;
+    }
+
+    /**
+     * Starts it, and waits until it is ready.
+     *
+     * @param store keeps the state that an earlier node left in it; is not closed
+     * @param clock the registry's time, which {@link #advance} moves
+     * @throws StartupException if a port is taken, or the node does not become ready
+     */
+    public static MemoryNode start(ServerConfig config, String version, OrderedStore store, AdjustableClock clock)
+            throws ConfigException, StartupException {
+        Closing closing = new Closing();
+        try {
+            MemoryNode node = start(config, version, store, clock, closing);
+            node.awaitReady();
+            return node;
+        } catch (IOException | IllegalArgumentException e) {
+            closing.close();
+            throw new StartupException(String.valueOf(e.getMessage()), "see the cause", e);
+        } catch (ConfigException | StartupException | RuntimeException e) {
+            closing.close();
+            throw e;
+        }
+    }
+
+    private static MemoryNode start(
+            ServerConfig config, String version, OrderedStore store, AdjustableClock clock, Closing closing)
+            throws ConfigException, IOException {
+        NodeContext node = NodeContext.open(new LiveConfig(config), version, clock, closing);
+        SecretFiles.createDirectories(config.dataDirectory());
+        AppliedEntries entries = new AppliedEntries(
+                new EntryMetrics(node.metrics()), node.tracing().applied());
+        MemoryReplica replica = closing.add(
+                "replica",
+                new MemoryReplica(
+                        QuorumMembers.of(config.self()),
+                        RaftLimits.defaults(),
+                        store,
+                        () -> node.tracing().around(RegistryState.replicated()),
+                        entries,
+                        FatalHandler.HALT,
+                        clock::millis));
+        MemberDirectory directory = new MemberDirectory(config);
+        directory.attach(replica);
+        ClientState clients = ClientState.of(node, replica, entries);
+        NodeAnswers answers = NodeAnswers.over(
+                replica, node, clients, directory, NoMemberClients.OTHERS, node.diskGate(), Optional::empty);
+        ClientService.start(
+                node,
+                clients,
+                answers,
+                NoMemberClients.OTHERS,
+                Reloader.none(node.live(), clock),
+                FatalHandler.HALT,
+                Map::of);
+        return new MemoryNode(closing, clock, replica, clients, answers);
+    }
+
+    private void awaitReady() throws StartupException {
+        long start = System.nanoTime();
+        while (!answers.readiness().isReady()) {
+            if (System.nanoTime() - start > READY_LIMIT_NANOS) {
+                throw new StartupException("the registry did not become ready", "see its log");
+            }
+            try {
+                Thread.sleep(1);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new StartupException("interrupted", "start it again", e);
+            }
+        }
+    }
+
+    /** Goes back to an earlier state. Watchers are told to start anew. */
+    public void reset(StoreView earlier) {
+        replica.replace(now -> StateReset.to(earlier, now));
+    }
+
+    /** Lets time pass at once. Returns when the leases that have expired meanwhile are settled in the state. */
+    public void advance(Duration time) {
+        // A lessor that has not loaded its leases yet would give them their whole TTL afterwards.
+        clients.lessor().tick();
+        clock.advance(time);
+        clients.lessor().tickAndAwait();
+    }
+
+    @Override
+    public void close() {
+        closing.close();
+    }
+}

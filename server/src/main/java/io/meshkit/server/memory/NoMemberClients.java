@@ -1,0 +1,134 @@
+package io.meshkit.server.memory;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.ChangeMembersRequest;
+import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.internal.v1.MembersResponse;
+import io.meshkit.internal.v1.ReturnRequest;
+import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.Incarnations;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.leases.LeaseCalls;
+import io.meshkit.server.members.MemberCalls;
+import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.leader.LeaderCalls;
+import io.meshkit.server.wiring.MemberClients;
+import io.meshkit.v1.ChangeQuorumMembersResponse;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.FinalizeUpgradeResponse;
+import io.meshkit.v1.GetLeaseSummaryRequest;
+import io.meshkit.v1.GetLeaseSummaryResponse;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.KeepAliveResponse;
+import io.meshkit.v1.ListLeasesRequest;
+import io.meshkit.v1.ListLeasesResponse;
+import io.meshkit.v1.ListQuorumMembersResponse;
+import io.meshkit.v1.ReleaseExpiryGuardRequest;
+import io.meshkit.v1.ReleaseExpiryGuardResponse;
+import io.meshkit.v1.TransferLeadershipRequest;
+import io.meshkit.v1.TransferLeadershipResponse;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The other members of a node that has none: every call fails as unreachable. */
+final class NoMemberClients implements LeaderCalls, Leadership.MemberCalls, MemberCalls, LeaseCalls {
+    static final MemberClients OTHERS = others(new NoMemberClients());
+
+    private NoMemberClients() {}
+
+    private static MemberClients others(NoMemberClients nobody) {
+        return new MemberClients(nobody, nobody, nobody, nobody);
+    }
+
+    private static <T> CompletableFuture<T> notThere(NodeId member) {
+        return CompletableFuture.failedFuture(RegistryException.of(
+                ErrorCode.NO_LEADER, member + " cannot be reached: this node is alone", "ask this node"));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> forward(NodeId leader, Command command, long term, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<Long> readIndex(NodeId leader, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<GetQuorumStatusResponse> status(NodeId member, long deadlineMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<TransferLeadershipResponse> transferLeadership(
+            NodeId leader, TransferLeadershipRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<Long> currentTerm(NodeId member, long timeoutMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<MembersResponse> members(NodeId member, long deadlineMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<MembersResponse> history(NodeId member, long revision, long deadlineMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<ListQuorumMembersResponse> list(NodeId leader, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<ReturnResponse> comeBack(NodeId leader, ReturnRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<FinalizeUpgradeResponse> finish(NodeId leader, FinalizeRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<ChangeQuorumMembersResponse> change(
+            NodeId leader, ChangeMembersRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<KeepAliveResponse> keepAlive(NodeId leader, KeepAliveRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<ListLeasesResponse> list(NodeId leader, ListLeasesRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<GetLeaseSummaryResponse> summary(
+            NodeId leader, GetLeaseSummaryRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<ReleaseExpiryGuardResponse> release(
+            NodeId leader, ReleaseExpiryGuardRequest request, long deadlineMs) {
+        return notThere(leader);
+    }
+}

@@ -1,0 +1,78 @@
+package io.meshkit.server.systemd;
+
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.MemoryLayout;
+import java.lang.foreign.MemorySegment;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.nio.charset.StandardCharsets;
+
+/**
+ * A Unix socket that takes datagrams. Java has Unix sockets for streams only, so this calls the C library, with the
+ * constants of Linux. Thread: any number.
+ *
+ * @param name a path, or a name in the abstract namespace, which begins with @
+ */
+record NotifySocket(String name) {
+    private static final int AF_UNIX = 1;
+    private static final int SOCK_DGRAM = 2;
+    private static final int SOCK_CLOEXEC = 0x80000;
+    private static final int MSG_NOSIGNAL = 0x4000;
+
+    /** A sockaddr_un is the family, a short, and then the name. */
+    private static final int NAME_OFFSET = 2;
+
+    private static final int NAME_BYTES_MAX = 107;
+
+    /** @throws IOException if nobody has taken the text */
+    void send(String text) throws IOException {
+        byte[] path = name.getBytes(StandardCharsets.UTF_8);
+        if (path.length > NAME_BYTES_MAX) {
+            throw new IOException("the name of the socket is too long: " + name);
+        }
+        if (name.startsWith("@")) {
+            path[0] = 0;
+        }
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment address = arena.allocate(NAME_OFFSET + path.length, Short.BYTES);
+            address.set(ValueLayout.JAVA_SHORT, 0, (short) AF_UNIX);
+            MemorySegment.copy(path, 0, address, ValueLayout.JAVA_BYTE, NAME_OFFSET, path.length);
+            MemorySegment message = arena.allocateFrom(ValueLayout.JAVA_BYTE, text.getBytes(StandardCharsets.UTF_8));
+            int socket = (int) Calls.SOCKET.invokeExact(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+            if (socket < 0) {
+                throw new IOException("no socket can be opened");
+            }
+            try {
+                long sent = (long) Calls.SEND_TO.invokeExact(
+                        socket, message, message.byteSize(), MSG_NOSIGNAL, address, (int) address.byteSize());
+                if (sent != message.byteSize()) {
+                    throw new IOException("nobody takes messages at " + name);
+                }
+            } finally {
+                int unused = (int) Calls.CLOSE.invokeExact(socket);
+            }
+        } catch (Throwable e) {
+            throw e instanceof IOException known ? known : new IOException("the C library cannot be called: " + e, e);
+        }
+    }
+
+    /** Loaded only if there is a socket to talk to. */
+    private static final class Calls {
+        private static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT;
+        private static final ValueLayout.OfLong LONG = ValueLayout.JAVA_LONG;
+        private static final ValueLayout POINTER = ValueLayout.ADDRESS;
+
+        static final MethodHandle SOCKET = function("socket", INT, INT, INT, INT);
+        static final MethodHandle SEND_TO = function("sendto", LONG, INT, POINTER, LONG, INT, POINTER, INT);
+        static final MethodHandle CLOSE = function("close", INT, INT);
+
+        private static MethodHandle function(String name, MemoryLayout answer, MemoryLayout... arguments) {
+            Linker linker = Linker.nativeLinker();
+            return linker.downcallHandle(
+                    linker.defaultLookup().findOrThrow(name), FunctionDescriptor.of(answer, arguments));
+        }
+    }
+}

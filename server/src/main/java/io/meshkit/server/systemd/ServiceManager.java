@@ -1,0 +1,70 @@
+package io.meshkit.server.systemd;
+
+import io.meshkit.server.lifecycle.ServerHook;
+import java.io.IOException;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells systemd, or whoever has started this process with {@code NOTIFY_SOCKET}, when the node serves clients and when it
+ * stops. Without that variable it does nothing.
+ *
+ * <p>With {@code WATCHDOG_USEC}, systemd ends the process and starts it again if it hears nothing for so long. It hears
+ * something only while the node lives. Whether there is a majority does not matter: a restart would not bring one. Thread:
+ * any number.
+ */
+public final class ServiceManager implements ServerHook {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceManager.class);
+
+    private final @Nullable NotifySocket socket;
+    private final boolean isWatched;
+
+    private ServiceManager(@Nullable NotifySocket socket, boolean isWatched) {
+        this.socket = socket;
+        this.isWatched = isWatched;
+    }
+
+    /** The variables are those of sd_notify(3) and sd_watchdog_enabled(3). */
+    public static ServiceManager of(Map<String, String> environment) {
+        String name = environment.getOrDefault("NOTIFY_SOCKET", "");
+        if (!name.startsWith("/") && !name.startsWith("@")) {
+            return new ServiceManager(null, false);
+        }
+        return new ServiceManager(new NotifySocket(name), environment.containsKey("WATCHDOG_USEC"));
+    }
+
+    @Override
+    public void starting(String step) {
+        tell("STATUS=starting: " + step);
+    }
+
+    @Override
+    public void started() {
+        tell("READY=1\nSTATUS=serving clients");
+    }
+
+    @Override
+    public void alive() {
+        if (isWatched) {
+            tell("WATCHDOG=1");
+        }
+    }
+
+    @Override
+    public void stopping() {
+        tell("STOPPING=1\nSTATUS=stopping");
+    }
+
+    private void tell(String state) {
+        if (socket == null) {
+            return;
+        }
+        try {
+            socket.send(state);
+        } catch (IOException e) {
+            LOG.warn("the service manager cannot be told {}: {}", state.replace('\n', ' '), e.toString());
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package io.meshkit.server.wiring;
+
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.meshkit.server.access.AccessInterceptor;
+import io.meshkit.server.admission.AdmissionInterceptor;
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.experiments.Disturbance;
+import io.meshkit.server.observe.RequestObserver;
+import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.tracing.Tracing;
+import io.omnirelay.transport.Cors;
+import io.omnirelay.transport.OmniRelayServer;
+import io.omnirelay.transport.Route;
+import io.omnirelay.transport.ServerTls;
+import io.omnirelay.transport.TransportEvents;
+import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.policy.PolicyGate;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The client ports: the contract's services and the plain HTTP routes, on the OmniRelay server. */
+final class ClientEndpoints implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientEndpoints.class);
+
+    /**
+     * Room beyond the largest command, so that a command that is slightly too large gets the error of its own limit.
+     */
+    private static final int ENVELOPE_BYTES = 64 * 1024;
+
+    private final OmniRelayServer server;
+    private final LongSupplier closeWithinMs;
+
+    private ClientEndpoints(OmniRelayServer server, LongSupplier closeWithinMs) {
+        this.server = server;
+        this.closeWithinMs = closeWithinMs;
+    }
+
+    /**
+     * @throws IOException if a port is taken or a PEM file cannot be read
+     */
+    static ClientEndpoints start(
+            LiveConfig live,
+            List<ServerServiceDefinition> services,
+            PolicyGate policy,
+            Disturbance disturbance,
+            AccessInterceptor access,
+            Tracing tracing,
+            RequestObserver observer,
+            AdmissionInterceptor admission,
+            List<Route> routes,
+            TransportEvents events,
+            Executor executor)
+            throws IOException {
+        ServerConfig config = live.get();
+        // Only calls that pass the policy and then the access check are traced and observed, with their principal.
+        List<ServerInterceptor> chain = new ArrayList<>(List.of(policy, access));
+        chain.addAll(tracing.ofClients());
+        chain.addAll(List.of(observer, admission, disturbance));
+        OmniRelayServer.Builder builder = OmniRelayServer.builder()
+                .host(config.listen().host())
+                .httpsPort(config.listen().httpsPort())
+                .grpcPort(config.listen().grpcPort())
+                .tls(config.clientTlsFiles().read())
+                .clientCertificates(
+                        config.clientTlsRules().https(),
+                        config.clientTlsRules().http3(),
+                        config.clientTlsRules().grpc())
+                .cors(Cors.of(config.corsOrigins()))
+                .limits(limits(config.limits()))
+                .http3(config.http3())
+                .events(events)
+                .executor(executor)
+                .reflectionGuard(access)
+                .reflectionGuard(policy)
+                .sessionGuard(access)
+                .services(services.stream()
+                        .map(service -> ServerInterceptors.interceptForward(service, chain))
+                        .toList());
+        routes.forEach(route -> builder.route(policy.guarded(route)));
+        OmniRelayServer server = builder.start();
+        server.dropHttp3(() -> disturbance.refuses("http3"));
+        live.applied("web pages", ServerConfig::corsOrigins, pages -> server.cors(Cors.of(pages)));
+        live.applied("timeout of requests over REST", now -> now.limits().requestTimeoutMs(), ms -> {
+            Duration timeout = Duration.ofMillis(ms);
+            server.requestTimeouts(timeout, timeout);
+        });
+        return new ClientEndpoints(
+                server, live.value("shutdown", now -> now.limits().shutdownTimeoutMs())::get);
+    }
+
+    /** @throws IllegalArgumentException if the certificates are not valid; then nothing has changed */
+    void use(ServerTls tls) {
+        server.reload(tls);
+    }
+
+    ServingWatch watchServing(NodeAnswers answers, NodeClock clock, ServerConfig config) {
+        long electionMs = config.raft().timeouts().electionMax().toMillis();
+        return new ServingWatch(server, answers.replica(), answers.readiness(), clock, electionMs).start();
+    }
+
+    private static TransportLimits limits(ServerConfig.Limits limits) {
+        return TransportLimits.builder()
+                .requestBodyBytesMax(limits.requestBytesMax() + ENVELOPE_BYTES)
+                .requestTimeoutDefault(Duration.ofMillis(limits.requestTimeoutMs()))
+                .requestTimeoutMax(Duration.ofMillis(limits.requestTimeoutMs()))
+                .connectionsMax(limits.connectionsMax())
+                .streamsPerConnectionMax(limits.streamsPerConnectionMax())
+                .requestsInFlightMax(limits.requestsInFlightMax())
+                .sessionCallsMax(limits.sessionCallsMax())
+                .sessionFrameCallsMax(limits.sessionFrameCallsMax())
+                .idleTimeout(Duration.ofMillis(limits.idleTimeoutMs()))
+                .build();
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        Duration closeWithin = Duration.ofMillis(closeWithinMs.getAsLong());
+        if (!server.shutdown(closeWithin)) {
+            LOG.warn("calls that did not end within {} were cut off", closeWithin);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+package io.meshkit.server.wiring;
+
+import io.meshkit.raft.Replica;
+import io.meshkit.server.access.AccessState;
+import io.meshkit.server.access.DenialBook;
+import io.meshkit.server.access.Denials;
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.discovery.Discovery;
+import io.meshkit.server.experiments.ExperimentWatch;
+import io.meshkit.server.leases.LeaseMetrics;
+import io.meshkit.server.leases.LeaseSettings;
+import io.meshkit.server.leases.Lessor;
+import io.meshkit.server.leases.ReplicaLeaseLog;
+import io.meshkit.server.policy.HostPolicy;
+import io.meshkit.server.policy.LivePolicy;
+import io.meshkit.server.policy.PolicyMetrics;
+import io.meshkit.server.rebalance.RebalanceMetrics;
+import io.meshkit.server.rebalance.Rebalancer;
+import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.replication.LinkIdentity;
+import io.meshkit.server.replication.Regions;
+import io.meshkit.server.watch.WatchHub;
+import io.meshkit.server.watch.WatchLimits;
+import io.meshkit.server.watch.WatchMetrics;
+import io.omnirelay.transport.policy.DowngradeLog;
+import io.omnirelay.transport.policy.PolicyGate;
+import java.util.List;
+
+/**
+ * What a node keeps in memory for its clients. Most of it follows the applied log entries.
+ *
+ * @param refused denied attempts that are not in the journal yet
+ */
+public record ClientState(
+        PolicyGate gate,
+        PolicyMetrics policyMetrics,
+        LivePolicy livePolicy,
+        DowngradeLog downgrades,
+        AccessState access,
+        DenialBook refused,
+        Denials denials,
+        WatchHub hub,
+        Lessor lessor,
+        Rebalancer rebalancer,
+        Regions regions,
+        Discovery discovery,
+        ExperimentWatch experiments) {
+
+    /** @throws ConfigException if the host's transport policy is not valid */
+    public static ClientState of(NodeContext node, Replica replica, AppliedEntries entries) throws ConfigException {
+        ServerConfig config = node.config();
+        NodeClock clock = node.clock();
+        DowngradeLog downgrades = new DowngradeLog(clock::millis);
+        PolicyMetrics policyMetrics = new PolicyMetrics(node.metrics(), clock::millis);
+        PolicyGate gate = new PolicyGate(
+                HostPolicy.require(config, clock.instant()).policy(), policyMetrics, downgrades, clock::millis);
+        LivePolicy livePolicy = new LivePolicy(
+                config.transportPolicy(),
+                config.http3().enabled(),
+                gate,
+                policyMetrics,
+                replica,
+                node.executor(),
+                clock::millis);
+        AccessState access = new AccessState(node.principals(), replica, clock);
+        LiveConfig live = node.live();
+        live.part("transport policy", ServerConfig::transportPolicy, livePolicy::use, livePolicy::host);
+        DenialBook refused = new DenialBook(
+                config.node(),
+                live.value("rows of denied attempts", now -> now.denials().rowsHeldMax())::get,
+                clock::millis);
+        WatchHub hub = new WatchHub(
+                live.value("watches", now -> WatchLimits.of(now.watch())),
+                new WatchMetrics(node.metrics()),
+                replica,
+                node.executor());
+        LeaseMetrics leaseMetrics = new LeaseMetrics(node.metrics());
+        Lessor lessor = new Lessor(
+                live.value("leases", now -> leases(now.leases())),
+                new ReplicaLeaseLog(replica),
+                clock,
+                System::nanoTime,
+                leaseMetrics);
+        leaseMetrics.register(lessor::counts);
+        Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica, clock);
+        Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config), clock);
+        Discovery discovery = new Discovery(replica);
+        ExperimentWatch experiments = new ExperimentWatch(replica, node.disturbance(), clock);
+        List.of(livePolicy, access, hub, lessor, rebalancer, regions, discovery, experiments)
+                .forEach(part -> entries.tell(part, replica));
+        return new ClientState(
+                gate,
+                policyMetrics,
+                livePolicy,
+                downgrades,
+                access,
+                refused,
+                new Denials(node.metrics(), refused),
+                hub,
+                lessor,
+                rebalancer,
+                regions,
+                discovery,
+                experiments);
+    }
+
+    private static LeaseSettings leases(ServerConfig.Leases leases) {
+        return new LeaseSettings(
+                leases.suspectGraceMs(),
+                leases.checkpointIntervalMs(),
+                leases.guardPercent(),
+                leases.guardCountMin(),
+                leases.guardWindowMs());
+    }
+}

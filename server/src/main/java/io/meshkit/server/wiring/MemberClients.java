@@ -1,0 +1,17 @@
+package io.meshkit.server.wiring;
+
+import io.meshkit.server.leases.LeaseCalls;
+import io.meshkit.server.members.MemberCalls;
+import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.leader.LeaderCalls;
+
+/**
+ * What a node asks of the other members, outside Raft.
+ *
+ * @param leader     for mutations and reads
+ * @param leadership for handing over the leadership
+ * @param members    for membership
+ * @param leases     of the leader
+ */
+public record MemberClients(
+        LeaderCalls leader, Leadership.MemberCalls leadership, MemberCalls members, LeaseCalls leases) {}

@@ -1,0 +1,75 @@
+package io.meshkit.server.wiring;
+
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RatisReplica;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.internode.GrpcLeaseCalls;
+import io.meshkit.server.internode.GrpcPeerRpc;
+import io.meshkit.server.internode.MemberChannels;
+import io.meshkit.server.internode.MemberRevocationCheck;
+import io.meshkit.server.internode.MemberTls;
+import io.meshkit.server.internode.RaftReconnect;
+import io.meshkit.server.members.MemberDirectory;
+import java.io.IOException;
+import java.util.concurrent.Executor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How a member reaches the others: their addresses, whether their certificates still hold, and connections. The replica
+ * needs all this to start; {@link #follow} then lets its state decide about addresses and certificates.
+ */
+public record MemberLinks(
+        MemberRevocationCheck standing,
+        MemberTls tls,
+        MemberDirectory directory,
+        MemberChannels channels,
+        GrpcPeerRpc calls) {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberLinks.class);
+
+    public static MemberLinks open(NodeContext node) throws IOException {
+        ServerConfig config = node.config();
+        MemberRevocationCheck standing = new MemberRevocationCheck(config.spiffeId(""), node.disturbance());
+        MemberTls tls = MemberTls.open(config, standing);
+        node.measure(node.certificates().watch("members", MemberTls.files(config), true, tls::use));
+        MemberDirectory directory = new MemberDirectory(config);
+        MemberChannels channels =
+                node.closing().add("channels to members", MemberChannels.open(directory, tls, node.executor()));
+        return new MemberLinks(
+                standing,
+                tls,
+                directory,
+                channels,
+                new GrpcPeerRpc(
+                        channels,
+                        node.liveNumber(
+                                "free disk space after a checkpoint",
+                                now -> now.storage().freeBytesMin())));
+    }
+
+    /** What the node asks of the other members. */
+    public MemberClients others() {
+        return new MemberClients(calls, calls, calls, new GrpcLeaseCalls(channels));
+    }
+
+    /** From now on the replica's state says who the members are and whose certificates hold. */
+    public void follow(RatisReplica replica, Executor executor) {
+        directory.attach(replica);
+        standing.onChange(() -> executor.execute(() -> cutOff(replica)));
+        standing.attach(replica);
+        RaftReconnect reconnect = new RaftReconnect(replica, replica::disconnect);
+        channels.onSilence(member -> executor.execute(() -> reconnect.accept(member)));
+    }
+
+    /**
+     * Closes this node's connections to nodes whose certificates are no longer accepted. Calls from them are refused
+     * anyway.
+     */
+    private void cutOff(RatisReplica replica) {
+        for (NodeId node : tls.cutOff()) {
+            LOG.warn("the connections to {} were cut: its certificate holds no longer", node);
+            channels.disconnect(node);
+            replica.disconnect(node);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package io.meshkit.server.wiring;
+
+import io.meshkit.raft.Member;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.access.AccessEnds;
+import io.meshkit.server.access.AdminHorizon;
+import io.meshkit.server.access.Principal;
+import io.meshkit.server.bootstrap.Bootstrapping;
+import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.leases.LeaseAnswers;
+import io.meshkit.server.members.MemberAnswers;
+import io.meshkit.server.members.MemberChanges;
+import io.meshkit.server.members.MemberDirectory;
+import io.meshkit.server.members.QuorumMembers;
+import io.meshkit.server.members.Upgrades;
+import io.meshkit.server.observe.TlsControl;
+import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.leader.LeaderEvents;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.server.verbs.leader.LeaderProposals;
+import io.meshkit.server.verbs.leader.LeaderRetry;
+import io.meshkit.server.verbs.status.QuorumStatus;
+import io.meshkit.server.verbs.status.Readiness;
+import io.meshkit.storage.StoreSnapshot;
+import java.security.SecureRandom;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** What a node answers over its replica, to its clients and to the other members. */
+public record NodeAnswers(
+        Replica replica,
+        LeaderLog log,
+        LeaderRetry retry,
+        Barrier barrier,
+        Readiness readiness,
+        QuorumStatus status,
+        Leadership leadership,
+        MemberAnswers members,
+        Upgrades upgrades,
+        LeaseAnswers leases,
+        LeaderProposals proposals,
+        Bootstrapping bootstrapping,
+        SecureRandom random) {
+    /** How long a leader tries to hand over its leadership. */
+    public static final long HAND_OVER_MS = 8_000;
+
+    /** @param trouble what is wrong with this member, as text for people */
+    public static NodeAnswers over(
+            Replica replica,
+            NodeContext node,
+            ClientState clients,
+            MemberDirectory directory,
+            MemberClients others,
+            DiskGate disk,
+            Supplier<Optional<String>> trouble) {
+        LeaderRetry retry = new LeaderRetry(
+                replica,
+                new LeaderEvents(replica),
+                node.liveNumber("leader wait", now -> now.limits().leaderWaitMs()));
+        Barrier barrier = new Barrier(replica, others.leader(), retry);
+        Readiness readiness = new Readiness(
+                barrier,
+                () -> clients.access().revision() > 0 || !node.principals().hasAdmin());
+        // The node's own work, and calls that need no leader, continue while it starts or stops.
+        retry.admitBy(() -> {
+            if (Principal.KEY.get() != null) {
+                readiness.requireAccepting();
+            }
+        });
+        AdminHorizon administrators = new AdminHorizon(node.clock()::millis);
+        node.metrics().gauge("meshkit_access_admin_seconds", () -> () -> {
+            try (StoreSnapshot view = replica.snapshot()) {
+                return administrators.seconds(view);
+            }
+        });
+        AccessEnds.register(node.metrics(), replica, node.clock()::millis);
+        SecureRandom random = new SecureRandom();
+        LeaderLog log = new LeaderLog(replica, disk, clients.regions()::requireCurrent);
+        return new NodeAnswers(
+                replica,
+                log,
+                retry,
+                barrier,
+                readiness,
+                new QuorumStatus(
+                        replica,
+                        readiness,
+                        node.clusterId(),
+                        () -> directory.members().stream()
+                                .map(QuorumMembers::toProto)
+                                .toList(),
+                        node.version(),
+                        disk,
+                        trouble,
+                        administrators,
+                        () -> TlsControl.inUse(node.certificates().status()),
+                        () -> node.disturbance().status(node.probes().latest()),
+                        node.clock()),
+                new Leadership(
+                        replica,
+                        () -> replica.membership().voters().stream()
+                                .map(Member::id)
+                                .toList(),
+                        others.leadership()),
+                new MemberAnswers(
+                        replica,
+                        directory,
+                        new MemberChanges(replica, directory, others.members(), node.executor(), node.clock()::millis),
+                        node.version()),
+                new Upgrades(replica, others.members()::members, node.version()),
+                new LeaseAnswers(replica.self(), clients.lessor(), clients.regions()::requireOwn),
+                new LeaderProposals(replica, others.leader(), retry, log),
+                new Bootstrapping(
+                        node.config(),
+                        random,
+                        directory::members,
+                        node.liveNumber("joins", now -> now.bootstrap().joinsPerSecond())),
+                random);
+    }
+}

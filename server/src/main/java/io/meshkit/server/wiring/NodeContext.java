@@ -1,0 +1,118 @@
+package io.meshkit.server.wiring;
+
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.probes.ProbeScheduler;
+import io.meshkit.server.access.Principals;
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.experiments.Disturbance;
+import io.meshkit.server.lifecycle.Closing;
+import io.meshkit.server.observe.TlsControl;
+import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.tracing.Tracing;
+import io.omnirelay.transport.tls.TlsWatcher;
+import io.omnirelay.transport.tls.WatchedTls;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What all parts of a node share.
+ *
+ * @param config       at the start of the node
+ * @param live         the same with what has changed since; parts register there for what can change
+ * @param version      of the software
+ * @param clock        the only source of wall time, and of the monotonic time for expiry, renewal and retention
+ * @param principals   of the access file
+ * @param certificates are read again when their files change
+ * @param executor     virtual threads, one per task
+ * @param closing      closes whatever is started; add it there
+ */
+public record NodeContext(
+        ServerConfig config,
+        LiveConfig live,
+        String version,
+        NodeClock clock,
+        Principals principals,
+        TlsWatcher certificates,
+        MetricRegistry metrics,
+        Tracing tracing,
+        ProbeScheduler probes,
+        Disturbance disturbance,
+        ExecutorService executor,
+        Closing closing) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
+
+    /** @throws ConfigException if the access file is wrong */
+    public static NodeContext open(LiveConfig live, String version, NodeClock clock, Closing closing)
+            throws ConfigException {
+        ServerConfig config = live.get();
+        closing.add("changing settings", live::forgetParts);
+        // For the next start, which may be within this process.
+        live.part(
+                "meaning of an empty data directory",
+                ServerConfig::initialState,
+                next -> {},
+                () -> live.get().initialState());
+        ExecutorService executor = Executors.newThreadPerTaskExecutor(
+                Thread.ofVirtual().name("call-", 0).factory());
+        closing.add("executor", executor::shutdownNow);
+        return new NodeContext(
+                config,
+                live,
+                version,
+                clock,
+                accessFile(config),
+                closing.add("certificates", new TlsWatcher(clock)),
+                new MetricRegistry(),
+                closing.add("tracing", Tracing.open(config, version)),
+                closing.add("scheduler of probes", ProbeScheduler.start(config.node(), clock)),
+                new Disturbance(live.value("experiments", ServerConfig::chaosEnabled)::get, System::nanoTime),
+                executor,
+                closing);
+    }
+
+    /** Only a new registry reads the file; without an administrator in it, nobody could ever use that registry. */
+    private static Principals accessFile(ServerConfig config) throws ConfigException {
+        Principals principals = Principals.load(config.accessFile());
+        if (!principals.hasAdmin() && config.initialState() == ServerConfig.InitialState.NEW) {
+            LOG.warn(
+                    "{} names no administrator: a new registry cannot be used by anybody until it does",
+                    config.accessFile());
+        }
+        return principals;
+    }
+
+    /** Shows the state of watched certificates in the metrics. */
+    void measure(WatchedTls watched) {
+        TlsControl.register(metrics, watched, clock);
+    }
+
+    String clusterId() {
+        return config.clusterId().toString();
+    }
+
+    /** A setting that its part reads at each use. */
+    public LongSupplier liveNumber(String name, Function<ServerConfig, Long> of) {
+        return live.value(name, of)::get;
+    }
+
+    /** Decides whether there is room on the disk for what clients want to add; starts with the current free space. */
+    public DiskGate diskGate() {
+        DiskGate gate = new DiskGate(
+                config.node(),
+                liveNumber("free disk space", now -> now.storage().freeBytesMin()),
+                metrics.counter("meshkit_disk_refused_total"));
+        gate.own(freeBytes(), 0);
+        return gate;
+    }
+
+    public long freeBytes() {
+        return config.dataDirectory().toFile().getUsableSpace();
+    }
+}

@@ -1,0 +1,44 @@
+package io.meshkit.server.wiring;
+
+import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RaftTls;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.StoreOpener;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.members.QuorumMembers;
+import io.meshkit.storage.RecentRows;
+import io.meshkit.storage.rocksdb.RocksDbStore;
+import java.util.Optional;
+
+/** Translates the server's configuration into that of the replica and of the store. */
+public final class ReplicaConfigs {
+    private ReplicaConfigs() {}
+
+    public static ReplicaConfig replica(ServerConfig config, RaftTls.Live live) {
+        return new ReplicaConfig(
+                new NodeId(config.node()),
+                config.clusterId(),
+                config.members().stream().map(QuorumMembers::of).toList(),
+                config.dataDirectory(),
+                config.initialState() != ServerConfig.InitialState.EXISTING,
+                config.initialState() == ServerConfig.InitialState.JOIN,
+                config.raft().earlyElection(),
+                Optional.of(new RaftTls(
+                        config.raftTls().certificate(),
+                        config.raftTls().key(),
+                        config.raftTls().ca(),
+                        Optional.of(live))),
+                config.raft().timeouts(),
+                config.raft().limits(),
+                config.raft().snapshots(),
+                config.raft().links());
+    }
+
+    public static StoreOpener opener(ServerConfig.Storage storage) {
+        return (directory, tables) -> new RecentRows(
+                RocksDbStore.open(directory, tables, storage.options()),
+                RegistryStateMachine.REREAD_TABLES,
+                storage.recentRowsBytesMax());
+    }
+}

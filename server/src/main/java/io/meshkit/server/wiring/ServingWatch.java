@@ -1,0 +1,96 @@
+package io.meshkit.server.wiring;
+
+import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.verbs.status.Readiness;
+import io.omnirelay.transport.OmniRelayServer;
+import io.omnirelay.transport.internal.HealthChecks;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Tells clients when to use another node or connection: by the health service while the node is starting, stopping or cut
+ * off from the quorum, and by GOAWAY when it has become cut off or a connection's certificate has expired. Thread: its own.
+ */
+final class ServingWatch implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(ServingWatch.class);
+    private static final long INTERVAL_MS = 100;
+    private static final int CERTIFICATE_CHECK_EVERY = 50;
+
+    private final OmniRelayServer server;
+    private final Replica replica;
+    private final Readiness readiness;
+    private final NodeClock clock;
+    private final long cutOffAfterMs;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("serving").daemon().factory());
+    private long checks;
+    private long leaderlessMs;
+    private boolean cutOff;
+
+    /** @param cutOffAfterMs how long the node may know no leader; longer than an election, which clients should sit out */
+    ServingWatch(OmniRelayServer server, Replica replica, Readiness readiness, NodeClock clock, long cutOffAfterMs) {
+        this.server = server;
+        this.replica = replica;
+        this.readiness = readiness;
+        this.clock = clock;
+        this.cutOffAfterMs = cutOffAfterMs;
+    }
+
+    ServingWatch start() {
+        server.health().setStatus(HealthChecks.SERVICE, ServingStatus.NOT_SERVING);
+        var unused = timer.scheduleWithFixedDelay(this::checkSafely, 0, INTERVAL_MS, TimeUnit.MILLISECONDS);
+        return this;
+    }
+
+    private void checkSafely() {
+        try {
+            check();
+        } catch (RuntimeException e) {
+            if (!timer.isShutdown()) {
+                LOG.warn("cannot determine whether this node serves", e);
+            }
+        }
+    }
+
+    private void check() {
+        boolean accepting = readiness.acceptsCalls();
+        leaderlessMs = accepting && replica.leader().isEmpty() ? leaderlessMs + INTERVAL_MS : 0;
+        boolean wasCutOff = cutOff;
+        cutOff = leaderlessMs > cutOffAfterMs;
+        server.health()
+                .setStatus(
+                        HealthChecks.SERVICE, accepting && !cutOff ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+        if (cutOff && !wasCutOff) {
+            LOG.warn("no leader has been known for {} ms: clients are asked to connect to another node", cutOffAfterMs);
+            server.drainConnections(session -> true);
+        }
+        if (++checks % CERTIFICATE_CHECK_EVERY == 0) {
+            Instant now = clock.instant();
+            server.drainConnections(session -> hasExpired(session, now));
+        }
+    }
+
+    private static boolean hasExpired(SSLSession session, Instant now) {
+        try {
+            return session.getPeerCertificates()[0] instanceof X509Certificate certificate
+                    && certificate.getNotAfter().toInstant().isBefore(now);
+        } catch (SSLPeerUnverifiedException e) {
+            return false;
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        timer.close();
+    }
+}

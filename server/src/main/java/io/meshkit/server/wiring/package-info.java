@@ -1,0 +1,5 @@
+/** Creates the parts of a node and connects them. */
+@NullMarked
+package io.meshkit.server.wiring;
+
+import org.jspecify.annotations.NullMarked;

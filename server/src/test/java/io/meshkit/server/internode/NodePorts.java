@@ -1,0 +1,61 @@
+package io.meshkit.server.internode;
+
+import io.grpc.BindableService;
+import io.meshkit.server.access.AdminHorizon;
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.tracing.Tracing;
+import io.meshkit.server.verbs.FakeReplica;
+import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.leader.LeaderEvents;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.server.verbs.leader.LeaderRetry;
+import io.meshkit.server.verbs.status.QuorumStatus;
+import io.meshkit.server.verbs.status.Readiness;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+
+/** Node ports of members whose replicas are fakes. */
+final class NodePorts {
+    private NodePorts() {}
+
+    /** The caller closes it. */
+    static NodeServer open(
+            ServerConfig config,
+            MemberTls tls,
+            MemberRevocationCheck standing,
+            FakeReplica replica,
+            DiskGate disk,
+            List<BindableService> services,
+            ExecutorService executor)
+            throws Exception {
+        Barrier barrier = new Barrier(replica, null, new LeaderRetry(replica, new LeaderEvents(replica), () -> 100));
+        return NodeServer.start(
+                config,
+                tls,
+                standing,
+                replica,
+                new Leadership(replica, () -> List.of(FakeReplica.SELF), null),
+                new QuorumStatus(
+                        replica,
+                        new Readiness(barrier, () -> true),
+                        "test",
+                        List::of,
+                        "test",
+                        disk,
+                        Optional::empty,
+                        new AdminHorizon(System::currentTimeMillis),
+                        List::of,
+                        Optional::empty,
+                        NodeClock.system()),
+                new LeaderLog(replica, disk),
+                () -> config.limits().checkpointBytesPerSecond(),
+                services,
+                Tracing.OFF,
+                NodeClock.system(),
+                executor);
+    }
+}
