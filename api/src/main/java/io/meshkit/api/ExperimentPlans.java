@@ -22,7 +22,7 @@ public final class ExperimentPlans {
         if (plan.getNodesCount() == 0
                 || plan.getNodesCount() > NODES_MAX
                 || plan.getNodesList().stream().anyMatch(node -> node.length() > NODE_LENGTH_MAX)) {
-            problem.accept("nodes", "it needs one to three nodes");
+            problem.accept("nodes", "an experiment needs one to three nodes");
         }
         if (!isWithin(plan.getDuration(), 1_000, 900_000)) {
             problem.accept("duration", "the duration must be 1 s to 15 min");

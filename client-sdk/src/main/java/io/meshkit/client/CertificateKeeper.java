@@ -145,7 +145,7 @@ public final class CertificateKeeper implements AutoCloseable {
                     RegistryException.of(
                             ErrorCode.INTERNAL,
                             "the renewed certificate cannot be written: " + e.getMessage(),
-                            "make room in the directory, and let it be written to",
+                            "check that the directory is writable and has free space",
                             e),
                     false);
         }
@@ -170,7 +170,7 @@ public final class CertificateKeeper implements AutoCloseable {
         try {
             thread.close();
         } catch (Exception e) {
-            throw new IllegalStateException("the thread cannot be ended", e);
+            throw new IllegalStateException("failed to stop the certificate renewal thread", e);
         }
     }
 }

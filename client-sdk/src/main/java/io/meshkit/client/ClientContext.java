@@ -209,7 +209,7 @@ public record ClientContext(
             return Optional.empty();
         }
         return Optional.of("the context " + (name.isEmpty() ? "" : name + " ")
-                + "names a certificate and a token: the certificate " + certificate + " counts, and " + tokenFile
+                + "names a certificate and a token: the certificate " + certificate + " is used, and " + tokenFile
                 + " is not used. Leave one of them out");
     }
 

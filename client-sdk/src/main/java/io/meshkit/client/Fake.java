@@ -11,6 +11,6 @@ final class Fake {
 
     static UnsupportedOperationException unanswered(String method) {
         return new UnsupportedOperationException(
-                "this fake has no answer to " + method + ": override what asks for it");
+                "this fake has no answer to " + method + ": override the method that calls it");
     }
 }

@@ -37,7 +37,8 @@ public final class InformerBuilder<T extends Message> {
         this.type = type;
         FieldDescriptor watch = request.getDescriptorForType().findFieldByName("watch");
         if (!request.getField(watch).equals(WatchOptions.getDefaultInstance())) {
-            throw new IllegalArgumentException("an informer says itself where its watch starts: leave out watch");
+            throw new IllegalArgumentException(
+                    "an informer chooses where its watch starts: leave out watch in the request");
         }
         // The cache has the previous record.
         this.request = request.toBuilder()

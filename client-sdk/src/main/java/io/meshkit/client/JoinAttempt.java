@@ -50,8 +50,8 @@ public record JoinAttempt(KeyPair keys, String requestId) {
         }
         throw RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "that is no join that was begun",
-                "begin anew, with another token if need be");
+                "the text is not a saved join attempt",
+                "start a new join, with another token if necessary");
     }
 
     /** Never the private key. */

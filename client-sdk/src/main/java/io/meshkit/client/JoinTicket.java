@@ -22,7 +22,7 @@ public record JoinTicket(String id, String bearer, String anchorSha256) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "that is no join token",
-                    "mkj_, 16 digits, a secret and 64 digits with _ between, as issue-token has printed it");
+                    "pass it as issue-token printed it: mkj_, 16 digits, a secret and 64 digits, separated by _");
         }
         return new JoinTicket("j-" + matcher.group(2), matcher.group(1), matcher.group(3));
     }

@@ -102,7 +102,7 @@ public class LeadershipApi {
                     resignation(candidateId, lease),
                     client.settings().withDeadline(within));
         } catch (RegistryException | IllegalStateException e) {
-            LOG.debug("scope {} was not resigned from: its lease will end", scope, e);
+            LOG.debug("failed to resign from scope {}; its lease will expire", scope, e);
         }
     }
 

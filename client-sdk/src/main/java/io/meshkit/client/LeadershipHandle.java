@@ -100,7 +100,7 @@ public final class LeadershipHandle implements AutoCloseable {
     /** @throws RegistryException LEASE_EXPIRED if it does not lead, or not for certain */
     public long fencingToken() {
         if (!isLeader()) {
-            throw lostError("scope " + scope.scope() + " is not led from here");
+            throw lostError("scope " + scope.scope() + " is not led by this candidate");
         }
         return elected.join();
     }

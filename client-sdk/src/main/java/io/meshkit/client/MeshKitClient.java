@@ -411,7 +411,7 @@ public class MeshKitClient implements AutoCloseable {
     /** Its ticks begin with its first use: most clients hold no lease. */
     LeaseKeeper keeper() {
         if (keeping.compareAndSet(false, true)) {
-            calls.every(KEEPER_MS, () -> Callbacks.tell("the keeper of leases", keeper::tick));
+            calls.every(KEEPER_MS, () -> Callbacks.tell("the lease keep-alive task", keeper::tick));
         }
         return keeper;
     }

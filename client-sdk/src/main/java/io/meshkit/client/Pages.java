@@ -72,7 +72,7 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
     private static FieldDescriptor require(Descriptor message, String name) {
         FieldDescriptor field = message.findFieldByName(name);
         if (field == null) {
-            throw new IllegalArgumentException(message.getFullName() + " has no field " + name + ": not a list verb");
+            throw new IllegalArgumentException(message.getFullName() + " has no field " + name + ": not a list RPC");
         }
         return field;
     }

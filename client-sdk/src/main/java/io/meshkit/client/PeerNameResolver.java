@@ -65,7 +65,7 @@ final class PeerNameResolver extends NameResolver {
                 .setAddressesOrError(
                         groups.isEmpty()
                                 ? StatusOr.fromStatus(Status.UNAVAILABLE.withDescription("no peer with the role " + role
-                                        + " and an endpoint " + TRANSPORT + " takes work"))
+                                        + " and an endpoint " + TRANSPORT + " is available"))
                                 : StatusOr.fromValue(groups))
                 .build());
     }

@@ -58,7 +58,8 @@ public final class PeerNameResolverProvider extends NameResolverProvider {
         String path = target.getPath() == null ? "" : target.getPath();
         String role = path.startsWith("/") ? path.substring(1) : path;
         if (role.isEmpty()) {
-            throw new IllegalArgumentException("which peers? " + target + " should be like meshkit:///orders");
+            throw new IllegalArgumentException(
+                    "the target names no role: " + target + " should be like meshkit:///orders");
         }
         return new PeerNameResolver(client, role, region, zone);
     }

@@ -134,7 +134,7 @@ final class PeerRegistrations {
                     DeregisterPeerRequest.newBuilder().setId(peerId).build(),
                     client.settings().withDeadline(CLOSE_WITHIN));
         } catch (RegistryException | IllegalStateException e) {
-            LOG.debug("peer {} stays registered, as one that has left", peerId, e);
+            LOG.debug("failed to deregister peer {}; its record stays with status left", peerId, e);
         }
     }
 

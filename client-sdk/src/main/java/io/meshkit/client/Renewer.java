@@ -133,7 +133,7 @@ public final class Renewer {
                 }
             }
         }
-        throw last == null ? new IllegalStateException("a context without nodes") : last;
+        throw last == null ? new IllegalStateException("the context has no nodes") : last;
     }
 
     private void write(String before, JoinedIdentity renewed) throws IOException {

@@ -140,7 +140,8 @@ public final class ServiceRegistration implements AutoCloseable {
     public void update(Peer description) {
         synchronized (this) {
             if (!description.getId().equals(peer.getId())) {
-                throw new IllegalArgumentException("the registration is of " + peer.getId());
+                throw new IllegalArgumentException(
+                        "cannot change the peer id; this registration is for " + peer.getId());
             }
             peer = description;
             if (state == State.REFUSED) {
@@ -236,7 +237,8 @@ public final class ServiceRegistration implements AutoCloseable {
             Peer held = client.peers().get(peer.getId());
             if (held.hasLease() && isLater(held.getLease(), own)) {
                 if (become(State.REPLACED, null)) {
-                    LOG.warn("peer {} is another process now: this one is not registered any more", held.getId());
+                    LOG.warn("another process has registered as peer {}; this process is no longer"
+                            + " registered", held.getId());
                     listener.replaced(held);
                 }
                 return;
@@ -330,7 +332,7 @@ public final class ServiceRegistration implements AutoCloseable {
         try {
             client.peers().leave(peer.getId(), held.id(), CLOSE_WITHIN);
         } catch (RegistryException | IllegalStateException e) {
-            LOG.debug("peer {} has not taken its leave: its lease will end", peer.getId(), e);
+            LOG.debug("failed to mark peer {} as left; its lease will expire", peer.getId(), e);
         }
     }
 }

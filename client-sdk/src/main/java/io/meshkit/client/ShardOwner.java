@@ -204,7 +204,7 @@ public final class ShardOwner implements AutoCloseable {
 
         @Override
         public void refused(RegistryException why) {
-            LOG.error("{} will never be one", lease, why);
+            LOG.error("{}: the registry refused to register the worker; will not retry", lease, why);
             end(State.REFUSED);
         }
     }
@@ -225,7 +225,7 @@ public final class ShardOwner implements AutoCloseable {
         if (state == State.CLOSING) {
             lookWhetherHandedOver();
         } else if (peer.isReplaced()) {
-            LOG.warn("{}: another process is this peer now; this one lets go of its shards", lease);
+            LOG.warn("{}: another process has registered as this peer; this process releases its shards", lease);
             end(State.REPLACED);
         } else if (waitsForHandlers
                 && (slots.busy() == 0

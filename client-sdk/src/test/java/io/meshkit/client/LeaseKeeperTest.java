@@ -138,7 +138,7 @@ class LeaseKeeperTest {
         pass(1_000);
         answer(LeaseState.LEASE_STATE_ENDED);
         pass(5_000);
-        assertThat(heard).containsExactly("lost: lease 7 has ended");
+        assertThat(heard).containsExactly("lost: lease 7 has expired or was revoked");
         assertThat(lease.remaining()).isZero();
     }
 

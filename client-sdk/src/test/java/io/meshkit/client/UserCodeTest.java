@@ -120,7 +120,7 @@ class UserCodeTest {
         node.on(LeaseServiceGrpc.getKeepAliveMethod(), UserCodeTest::ended);
         campaign(told, 3);
         for (int i = 0; i < 3; i++) {
-            assertThat(told.poll(30, TimeUnit.SECONDS)).contains("has ended");
+            assertThat(told.poll(30, TimeUnit.SECONDS)).contains("has expired or was revoked");
         }
         assertThat(client.peers().get("a").getId()).isEqualTo("a");
     }

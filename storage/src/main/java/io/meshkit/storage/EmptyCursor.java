@@ -13,12 +13,12 @@ public final class EmptyCursor implements Cursor {
 
     @Override
     public byte[] key() {
-        throw new IllegalStateException("the cursor is on no row");
+        throw new IllegalStateException("the cursor is not positioned on a row");
     }
 
     @Override
     public byte[] value() {
-        throw new IllegalStateException("the cursor is on no row");
+        throw new IllegalStateException("the cursor is not positioned on a row");
     }
 
     @Override

@@ -11,7 +11,7 @@ package io.meshkit.storage;
 public record Table(String name, boolean scattered) {
     public Table {
         if (!name.matches("[a-z][a-z0-9-]{0,62}")) {
-            throw new IllegalArgumentException("table name: " + name);
+            throw new IllegalArgumentException("invalid table name: " + name);
         }
     }
 

@@ -25,11 +25,11 @@ public final class Fingerprints {
             try {
                 each.add(sha256(authority.getEncoded()));
             } catch (CertificateEncodingException e) {
-                throw new IllegalArgumentException("the certificate has no encoding", e);
+                throw new IllegalArgumentException("the certificate cannot be encoded", e);
             }
         }
         if (each.isEmpty()) {
-            throw new IllegalArgumentException("no certificate, no fingerprint");
+            throw new IllegalArgumentException("a fingerprint needs at least one certificate");
         }
         return each.size() == 1
                 ? each.first()

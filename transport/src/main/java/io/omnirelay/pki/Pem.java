@@ -26,7 +26,7 @@ public final class Pem {
         try {
             return wrap("CERTIFICATE", certificate.getEncoded());
         } catch (CertificateEncodingException e) {
-            throw new IllegalArgumentException("the certificate has no encoding", e);
+            throw new IllegalArgumentException("the certificate cannot be encoded", e);
         }
     }
 

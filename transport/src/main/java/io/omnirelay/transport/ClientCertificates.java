@@ -30,6 +30,6 @@ public enum ClientCertificates {
                 return value;
             }
         }
-        throw new IllegalArgumentException("none of off, optional, required: " + label);
+        throw new IllegalArgumentException("must be one of off, optional, required: " + label);
     }
 }

@@ -23,7 +23,7 @@ public record TlsMaterial(
         @Nullable String trustedCaPem) {
     public TlsMaterial {
         if ((certificateChainPem == null) != (privateKeyPem == null)) {
-            throw new IllegalArgumentException("A certificate and its private key belong together");
+            throw new IllegalArgumentException("A certificate and its private key must be given together");
         }
     }
 

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "micro",
         description = {
-            "Measures the hot paths one by one with JMH, in JVMs of their own: apply of a log",
-            "entry, encodings, hashes, cursors, changes told to watchers. Needs no quorum."
+            "Measures the hot paths one by one with JMH, in separate JVMs: applying a log",
+            "entry, encodings, hashes, cursors, delivering changes to watchers. Needs no quorum."
         },
         mixinStandardHelpOptions = true)
 public final class MicroCommand implements Callable<Integer> {
@@ -48,10 +48,12 @@ public final class MicroCommand implements Callable<Integer> {
     @Option(
             names = "--iterations",
             paramLabel = "N",
-            description = "Measurements per JVM, after as many to warm up. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Measurements per JVM, after the same number of warm-up iterations. Default: ${DEFAULT-VALUE}.")
     int iterations = 5;
 
-    @Option(names = "--seconds", paramLabel = "N", description = "Of one measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--seconds", paramLabel = "N", description =
+            "Duration of one measurement. Default: ${DEFAULT-VALUE}.")
     int seconds = 2;
 
     @Option(names = "--out", paramLabel = "DIR", description = "Where micro.json goes. Default: ${DEFAULT-VALUE}.")
@@ -87,7 +89,7 @@ public final class MicroCommand implements Callable<Integer> {
 
     private static void requirePositive(String option, int value) {
         if (value < 1) {
-            throw invalid(option + ": " + value + " does not fit", "Give a number ≥ 1.");
+            throw invalid(option + ": " + value + " is out of range", "Give a number ≥ 1.");
         }
     }
 

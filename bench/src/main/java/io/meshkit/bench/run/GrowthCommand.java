@@ -36,9 +36,9 @@ import picocli.CommandLine.Option;
         name = "growth",
         mixinStandardHelpOptions = true,
         description = {
-            "Measures what a running quorum costs while it grows: works at each number of shards, then watchers.",
-            "For each size it writes what is missing, waits until the nodes are calm, and measures each work over all"
-                    + " keys. What it has written stays: measure a quorum that can be thrown away."
+            "Measures a running quorum as it grows: runs the workloads at each number of shards, then adds watchers.",
+            "For each size it writes the missing shards, waits until the nodes are idle, and measures each workload"
+                    + " over all keys. The shards are not deleted afterwards, so use a disposable quorum."
         })
 public final class GrowthCommand implements Callable<Integer> {
     private static final int OUTSTANDING_MAX = 10_000;
@@ -57,7 +57,7 @@ public final class GrowthCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             defaultValue = "1000,10000,100000,1000000",
-            description = "Sizes, ascending; a mesh has room for 1,000,000. Default: ${DEFAULT-VALUE}.")
+            description = "Numbers of shards, ascending; a mesh holds at most 1,000,000. Default: ${DEFAULT-VALUE}.")
     List<Integer> shards = List.of();
 
     @Option(
@@ -73,7 +73,7 @@ public final class GrowthCommand implements Callable<Integer> {
             names = "--outstanding",
             paramLabel = "N",
             defaultValue = "64",
-            description = "Calls under way at a time. Default: ${DEFAULT-VALUE}.")
+            description = "Number of calls in flight. Default: ${DEFAULT-VALUE}.")
     int outstanding;
 
     @Option(
@@ -81,12 +81,13 @@ public final class GrowthCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             description = "Watchers of one node, ascending, for example 10,100,1000,10000. Ten of them share a"
-                    + " namespace of one shard, and changes go to the namespaces in turn: ten are told of each change,"
-                    + " however many watch. A node takes 10,000 unless watch.watchers-max says otherwise. Default:"
-                    + " none.")
+                    + " namespace of one shard, and changes go to the namespaces in turn: each change is delivered to"
+                    + " ten watchers, whatever their total. A node accepts 10,000 unless watch.watchers-max says"
+                    + " otherwise. Default: none.")
     List<Integer> watchers = List.of();
 
-    @Option(names = "--node", paramLabel = "ID", description = "Whom to watch. Default: the first that the file names.")
+    @Option(names = "--node", paramLabel = "ID", description =
+            "Node to watch. Default: the first node in the context file.")
     @Nullable
     String node;
 
@@ -94,7 +95,7 @@ public final class GrowthCommand implements Callable<Integer> {
             names = "--rate",
             paramLabel = "N",
             defaultValue = "200",
-            description = "Changes per second that the watchers follow, as far as the quorum takes them. Default:"
+            description = "Target changes per second while watching; fewer if the quorum cannot keep up. Default:"
                     + " ${DEFAULT-VALUE}.")
     int rate;
 
@@ -103,8 +104,8 @@ public final class GrowthCommand implements Callable<Integer> {
             paramLabel = "TIME",
             defaultValue = "2m",
             description = "How long to wait, before each size and each number of watchers, until all nodes together use"
-                    + " less than a fifth of a core for a second; then it is measured anyway, and said so. Default:"
-                    + " ${DEFAULT-VALUE}.")
+                    + " less than a fifth of a core for a second; after that the measurement starts anyway, and the"
+                    + " result says so. Default: ${DEFAULT-VALUE}.")
     String calmWithin = "";
 
     @Option(
@@ -141,7 +142,7 @@ public final class GrowthCommand implements Callable<Integer> {
         }
         PrintWriter answer = options.answer();
         answer.println(GrowthTable.of(results));
-        answer.println("Everything, and plots: " + out);
+        answer.println("Full results and plots: " + out);
         answer.flush();
         return results.holds() ? 0 : ErrorCode.INTERNAL.exitCode();
     }

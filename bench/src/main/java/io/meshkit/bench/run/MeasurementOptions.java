@@ -12,13 +12,14 @@ final class MeasurementOptions {
     @Nullable
     CommandSpec spec;
 
-    @Option(names = "--duration", paramLabel = "TIME", description = "Of one measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--duration", paramLabel = "TIME", description =
+            "Duration of one measurement. Default: ${DEFAULT-VALUE}.")
     String duration;
 
     @Option(
             names = "--warmup",
             paramLabel = "TIME",
-            description = "Before each measurement, not counted. Default: ${DEFAULT-VALUE}.")
+            description = "Warm-up time before each measurement; not counted. Default: ${DEFAULT-VALUE}.")
     String warmup;
 
     @Option(

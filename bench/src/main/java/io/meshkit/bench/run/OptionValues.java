@@ -64,7 +64,7 @@ final class OptionValues {
     static Duration parseDuration(String text) {
         Matcher matcher = Pattern.compile("(\\d{1,9})(ms|s|m)?").matcher(text);
         if (!matcher.matches()) {
-            throw new IllegalArgumentException("'" + text + "' is no time such as 500ms, 10s or 2m");
+            throw new IllegalArgumentException("'" + text + "' is not a duration such as 500ms, 10s or 2m");
         }
         long number = Long.parseLong(matcher.group(1));
         return switch (matcher.group(2)) {
@@ -124,7 +124,7 @@ final class OptionValues {
                 .findFirst()
                 .orElseThrow(() -> invalid(
                         option,
-                        "'" + node + "' is none of "
+                        "'" + node + "' is not one of "
                                 + endpoints.stream().map(Endpoint::node).toList()));
     }
 

@@ -9,7 +9,8 @@ final class RoundOptions {
     @Option(
             names = "--rounds",
             paramLabel = "N",
-            description = "Every round measures everything once; medians count. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "Number of rounds. Each measures everything once; medians are reported. Default: ${DEFAULT-VALUE}.")
     int rounds = 3;
 
     @Option(

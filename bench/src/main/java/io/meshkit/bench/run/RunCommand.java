@@ -78,15 +78,15 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             defaultValue = "1,16,64,256",
-            description = "Calls under way at a time. Default: ${DEFAULT-VALUE}.")
+            description = "Number of calls in flight. Default: ${DEFAULT-VALUE}.")
     List<Integer> outstanding = List.of();
 
     @Option(
             names = "--warmup-rounds",
             paramLabel = "N",
             defaultValue = "0",
-            description = "Whole rounds before those, for JVMs that take minutes to compile: measured, written down as"
-                    + " warm-up and not counted. Of works that start processes there are none. Default:"
+            description = "Warm-up rounds before the counted ones, for JVMs that take minutes to compile. They are"
+                    + " recorded as warm-up and not counted. Workloads that start processes have none. Default:"
                     + " ${DEFAULT-VALUE}.")
     int warmupRounds;
 
@@ -101,7 +101,7 @@ public final class RunCommand implements Callable<Integer> {
             names = "--watchers",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Watches of all keys in work watch. Default: ${DEFAULT-VALUE}.")
+            description = "Number of watches on all keys in the watch workload. Default: ${DEFAULT-VALUE}.")
     int watchers;
 
     @Option(
@@ -109,28 +109,30 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             defaultValue = "1,10,50",
-            description = "Puts per second in work trickle; the nodes start anew for each. Default: ${DEFAULT-VALUE}.")
+            description = "Puts per second in the trickle workload; the nodes restart for each rate. Default:"
+                    + " ${DEFAULT-VALUE}.")
     List<Integer> rates = List.of();
 
     @Option(
             names = "--windows",
             paramLabel = "N",
             defaultValue = "5",
-            description = "Successive measurements at each rate of work trickle. Default: ${DEFAULT-VALUE}.")
+            description = "Successive measurements at each rate of the trickle workload. Default: ${DEFAULT-VALUE}.")
     int windows;
 
     @Option(
             names = "--window",
             paramLabel = "TIME",
             defaultValue = "1m",
-            description = "Length of each. Default: ${DEFAULT-VALUE}.")
+            description = "Duration of each trickle measurement. Default: ${DEFAULT-VALUE}.")
     String window = "";
 
     @Option(
             names = "--systems",
             split = ",",
             paramLabel = "SYSTEM",
-            description = "Any of meshkit, etcd, zookeeper. What is not installed is skipped, with a word how to.")
+            description = "Any of meshkit, etcd, zookeeper. A system that is not installed is skipped, with a hint on"
+                    + " how to install it.")
     List<String> systems = List.of();
 
     @Option(
@@ -138,7 +140,8 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             defaultValue = "grpc,http3",
-            description = "With --systems, of the registry's client: a line each. Default: ${DEFAULT-VALUE}.")
+            description = "With --systems: transports of the registry's client, one result line each. Default:"
+                    + " ${DEFAULT-VALUE}.")
     List<String> transports = List.of();
 
     @Option(
@@ -153,7 +156,8 @@ public final class RunCommand implements Callable<Integer> {
             names = "--base-port",
             paramLabel = "PORT",
             defaultValue = "19440",
-            description = "With --systems: a hundred ports for each from here on. Default: ${DEFAULT-VALUE}.")
+            description =
+                    "With --systems: the first port; each system uses a range of 100 ports. Default: ${DEFAULT-VALUE}.")
     int basePort;
 
     @Option(names = "--cleanup", description = "Delete the shards at the end.")

@@ -49,7 +49,8 @@ public final class TransportsCommand implements Callable<Integer> {
     @Mixin
     final QuorumOption.WithToken quorum = new QuorumOption.WithToken();
 
-    @Option(names = "--node", paramLabel = "ID", description = "Whom to ask. Default: the first that the file names.")
+    @Option(names = "--node", paramLabel = "ID", description =
+            "Node to call. Default: the first node in the context file.")
     @Nullable
     String node;
 
@@ -67,7 +68,7 @@ public final class TransportsCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             defaultValue = "1,16,64,256",
-            description = "Calls under way at a time, 1 to " + OUTSTANDING_MAX + ". Default: ${DEFAULT-VALUE}.")
+            description = "Number of calls in flight, 1 to " + OUTSTANDING_MAX + ". Default: ${DEFAULT-VALUE}.")
     List<Integer> outstanding = List.of();
 
     @Option(
@@ -89,7 +90,7 @@ public final class TransportsCommand implements Callable<Integer> {
         Duration duration = options.duration("--duration", measurement.duration);
         Duration warmup = options.duration("--warmup", measurement.warmup);
         RunningQuorum running = RunningQuorum.find(quorum.context);
-        OneNode asked = options.node(running, node, "every way needs");
+        OneNode asked = options.node(running, node, "every transport needs");
         Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, repeated.keys, measurement.valueBytes);
         Progress progress = options.progress();
         fill(running, dataset, progress);
@@ -120,7 +121,7 @@ public final class TransportsCommand implements Callable<Integer> {
         wanted.forEach(way -> answer.println(way.label() + ": " + way.description()));
         answer.printf(
                 Locale.ROOT,
-                "Cores that others kept busy: at most %.2f of %d. Everything: %s%n",
+                "Cores used by other processes: at most %.2f of %d. Full results: %s%n",
                 samples.stream().mapToDouble(WaySample::othersCores).max().orElse(Double.NaN),
                 Runtime.getRuntime().availableProcessors(),
                 file.path());

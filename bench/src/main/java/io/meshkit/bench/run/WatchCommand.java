@@ -32,8 +32,8 @@ import picocli.CommandLine.Option;
 @Command(
         name = "watch",
         mixinStandardHelpOptions = true,
-        description = "Watches one node many times over while shards change, and walks through many shards while they"
-                + " change. Every watcher's sequence and every page are compared with the journal.")
+        description = "Opens many watches on one node, and pages through many shards, while the shards change. Every"
+                + " watcher's sequence and every page are compared with the journal.")
 public final class WatchCommand implements Callable<Integer> {
     private static final String RESULTS = "watch.json";
     private static final String NAMESPACE = "bench-watch";
@@ -49,7 +49,8 @@ public final class WatchCommand implements Callable<Integer> {
     @Mixin
     final QuorumOption.WithToken quorum = new QuorumOption.WithToken();
 
-    @Option(names = "--node", paramLabel = "ID", description = "Whom to watch. Default: the first that the file names.")
+    @Option(names = "--node", paramLabel = "ID", description =
+            "Node to watch. Default: the first node in the context file.")
     @Nullable
     String node;
 
@@ -58,23 +59,23 @@ public final class WatchCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "N",
             defaultValue = "1000",
-            description = "Watchers of the node, 0: none of this part. Default: ${DEFAULT-VALUE}.")
+            description = "Number of watchers on the node; 0 skips the watch measurement. Default: ${DEFAULT-VALUE}.")
     List<Integer> watchers = List.of();
 
     @Option(
             names = "--stalled",
             paramLabel = "N",
             defaultValue = "50",
-            description = "Measure each load once more with so many watchers beside it that do not read; 0: do not."
-                    + " Default: ${DEFAULT-VALUE}.")
+            description = "Measure each load once more with this many additional stalled watchers, which do not read; 0"
+                    + " skips this. Default: ${DEFAULT-VALUE}.")
     int stalled;
 
     @Option(
             names = "--namespaces",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Changes go to so many namespaces in turn, and each watcher watches one of them: it is told"
-                    + " of one change in N. Default: ${DEFAULT-VALUE}.")
+            description = "Changes go to this many namespaces in turn. Each watcher watches one of them, so it receives"
+                    + " one change in N. Default: ${DEFAULT-VALUE}.")
     int namespaces;
 
     @Option(
@@ -96,8 +97,8 @@ public final class WatchCommand implements Callable<Integer> {
             names = "--rounds",
             paramLabel = "N",
             defaultValue = "3",
-            description = "Every round measures every load once, with and without the stalled ones, who come first in"
-                    + " every second round; medians count. Default: ${DEFAULT-VALUE}.")
+            description = "Every round measures every load once, with and without the stalled watchers, in alternating"
+                    + " order; medians are reported. Default: ${DEFAULT-VALUE}.")
     int rounds;
 
     @Option(
@@ -106,15 +107,15 @@ public final class WatchCommand implements Callable<Integer> {
             paramLabel = "N",
             defaultValue = "0",
             description =
-                    "Walk through so many shards, each number in a namespace of its own, which is filled first and"
-                            + " kept; 0: none of this part. Default: ${DEFAULT-VALUE}.")
+                    "Page through this many shards, each number in its own namespace, which is filled first and kept; 0"
+                            + " skips the paging measurement. Default: ${DEFAULT-VALUE}.")
     List<Integer> shards = List.of();
 
     @Option(
             names = "--paging-rate",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Changes per second to aim at during a walk. Default: ${DEFAULT-VALUE}.")
+            description = "Changes per second to aim at while paging. Default: ${DEFAULT-VALUE}.")
     int pagingRate;
 
     @Option(
@@ -201,7 +202,7 @@ public final class WatchCommand implements Callable<Integer> {
 
     private static void say(Progress progress, WatchSample sample) {
         progress.say(
-                "round %d: %d watchers, %d stalled: %,.0f changes/s, %,.0f told/s, p50 %.1f ms, p99 %.1f ms, lag p99"
+                "round %d: %d watchers, %d stalled: %,.0f changes/s, %,.0f events/s, p50 %.1f ms, p99 %.1f ms, lag p99"
                         + " %.2f ms, wrong: %d, missing: %d, failed changes: %d",
                 sample.round(),
                 sample.watchers(),

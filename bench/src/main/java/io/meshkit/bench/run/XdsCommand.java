@@ -23,8 +23,8 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "xds",
         mixinStandardHelpOptions = true,
-        description = "Opens many xDS streams to one node, each on a connection of its own, and moves endpoints."
-                + " The peers that it registers stay.")
+        description = "Opens many xDS streams to one node, each on a connection of its own, and moves endpoints. The"
+                + " peers that it registers are not deleted afterwards.")
 public final class XdsCommand implements Callable<Integer> {
     @Spec
     @Nullable
@@ -33,7 +33,8 @@ public final class XdsCommand implements Callable<Integer> {
     @Mixin
     final QuorumOption.WithToken quorum = new QuorumOption.WithToken();
 
-    @Option(names = "--node", paramLabel = "ID", description = "Whom to ask. Default: the first that the file names.")
+    @Option(names = "--node", paramLabel = "ID", description =
+            "Node to call. Default: the first node in the context file.")
     @Nullable
     String node;
 
@@ -55,7 +56,7 @@ public final class XdsCommand implements Callable<Integer> {
             names = "--endpoints",
             paramLabel = "N",
             defaultValue = "100",
-            description = "Of each service. Default: ${DEFAULT-VALUE}.")
+            description = "Number of peers in each service. Default: ${DEFAULT-VALUE}.")
     int endpoints;
 
     @Option(
@@ -76,7 +77,7 @@ public final class XdsCommand implements Callable<Integer> {
     @Option(
             names = "--duration",
             paramLabel = "TIME",
-            description = "Of one measurement, and of its warm-up. Default: ${DEFAULT-VALUE}.")
+            description = "Duration of one measurement, and of its warm-up. Default: ${DEFAULT-VALUE}.")
     String duration = "15s";
 
     @Option(names = "--out", paramLabel = "DIR", description = "Where xds.json goes. Default: ${DEFAULT-VALUE}.")

@@ -65,7 +65,7 @@ public enum Contenders {
                 return each;
             }
         }
-        throw new IllegalArgumentException("'" + label + "' is none of "
+        throw new IllegalArgumentException("'" + label + "' is not one of "
                 + Arrays.stream(values()).map(Contenders::label).collect(Collectors.joining(", ")));
     }
 

@@ -85,7 +85,7 @@ public interface Driver extends AutoCloseable {
                         ? put(anyKey(), stamps.next())
                         : readLinearizable(anyKey());
             case WATCH, FAILOVER, START, TRICKLE ->
-                throw new IllegalArgumentException(work + " is no loop of operations");
+                throw new IllegalArgumentException(work + " is not a closed-loop workload");
         };
     }
 

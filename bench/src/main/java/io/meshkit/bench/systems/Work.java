@@ -64,7 +64,7 @@ public enum Work {
                 return work;
             }
         }
-        throw new IllegalArgumentException("'" + label + "' is none of "
+        throw new IllegalArgumentException("'" + label + "' is not one of "
                 + Arrays.stream(values()).map(Work::label).collect(Collectors.joining(", ")));
     }
 }

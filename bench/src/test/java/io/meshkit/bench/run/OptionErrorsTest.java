@@ -36,15 +36,15 @@ class OptionErrorsTest {
                 "--shards      | many         | 'many' is not an int",
                 "--watchers    | 10,5         | --watchers: 5 comes after 10",
                 "--watchers    | 0            | --watchers: 0 is not within 1 and 100000",
-                "--work        | puts         | --work: 'puts' is none of put",
+                "--work        | puts         | --work: 'puts' is not one of put",
                 "--work        | put,failover | --work: failover is not measured here",
                 "--work        | watch        | --work: watch is not measured here",
                 "--work        | put,put      | --work: put is named twice",
                 "--outstanding | 0            | --outstanding: 0 is not within",
                 "--rate        | 0            | --rate: 0 is not within",
                 "--value-bytes | 65537        | --value-bytes: 65537 is not within",
-                "--duration    | soon         | --duration: 'soon' is no time",
-                "--calm-within | later        | --calm-within: 'later' is no time"
+                "--duration    | soon         | --duration: 'soon' is not a duration",
+                "--calm-within | later        | --calm-within: 'later' is not a duration"
             })
     void growth(String option, String value, String message) {
         assertThat(refusal(new GrowthCommand(), option, value)).contains(message);

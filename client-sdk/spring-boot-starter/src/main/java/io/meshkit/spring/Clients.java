@@ -27,7 +27,7 @@ final class Clients {
     static MeshKitClient create(MeshKitProperties properties, Stream<MeshKitClientCustomizer> customizers) {
         ClientContext context = merge(properties, load(properties.context()));
         if (context.endpoints().isEmpty()) {
-            throw new MeshKitSettingException("Which registry? No property says where it is.", HOW, null);
+            throw new MeshKitSettingException("No property gives the address of the registry.", HOW, null);
         }
         if ((context.certificate() == null) != (context.key() == null)) {
             throw new MeshKitSettingException(
@@ -48,12 +48,12 @@ final class Clients {
             return builder.build();
         } catch (RegistryException e) {
             throw new MeshKitSettingException(
-                    "The client of the registry cannot be made: " + e.detail().getMessage() + files(context),
+                    "The registry client cannot be created: " + e.detail().getMessage() + files(context),
                     e.detail().getHint() + " The properties are those that begin with meshkit.",
                     e);
         } catch (IllegalArgumentException e) {
             throw new MeshKitSettingException(
-                    "The client of the registry cannot be made: " + e.getMessage(),
+                    "The registry client cannot be created: " + e.getMessage(),
                     "Correct the property that begins with meshkit.",
                     e);
         }

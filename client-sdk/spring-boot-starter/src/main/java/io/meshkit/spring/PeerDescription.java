@@ -42,7 +42,7 @@ final class PeerDescription {
                 : environment.getProperty("spring.application.name", "");
         check(
                 !role.isBlank(),
-                "The application registers itself, and has no role for others to look for.",
+                "Registration is enabled, but the application has no role to register under.",
                 "Set meshkit.registration.role or spring.application.name, or meshkit.registration.enabled to false.");
         String id = settings.id();
         check(

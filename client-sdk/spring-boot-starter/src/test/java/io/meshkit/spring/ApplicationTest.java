@@ -137,7 +137,7 @@ class ApplicationTest {
     void missingSetting_isExplainedInPlaceOfAStackTrace(String argument) {
         Explained.last = null;
         assertThatThrownBy(() -> start(argument)).isNotNull();
-        assertThat(Explained.last.getDescription()).contains("Which registry?");
+        assertThat(Explained.last.getDescription()).contains("No property gives the address");
         assertThat(Explained.last.getAction()).contains("Set meshkit.context to the client.yaml");
     }
 

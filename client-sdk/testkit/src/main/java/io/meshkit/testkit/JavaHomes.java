@@ -33,7 +33,7 @@ final class JavaHomes {
         String named = System.getProperty(PROPERTY);
         if (named != null) {
             if (version(Path.of(named)) < VERSION_MIN) {
-                throw new IOException("-D" + PROPERTY + "=" + named + " is no Java " + VERSION_MIN + " or newer");
+                throw new IOException("-D" + PROPERTY + "=" + named + " is not Java " + VERSION_MIN + " or newer");
             }
             return Path.of(named);
         }
@@ -51,7 +51,8 @@ final class JavaHomes {
         }
         Path newest = newest(installed(Path.of(System.getProperty("user.home"))));
         if (newest == null) {
-            throw new IOException("it needs a Java " + VERSION_MIN + " or newer beside the one of the tests, "
+            throw new IOException("it needs a Java " + VERSION_MIN
+                    + " or newer in addition to the Java that runs the tests, "
                     + System.getProperty("java.version") + ", and found none. Install one, for example from"
                     + " https://adoptium.net, or name one: -D" + PROPERTY + "=/path/to/jdk-" + VERSION_MIN);
         }

@@ -128,7 +128,7 @@ final class ServerProcess implements AutoCloseable {
             answer = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the test registry was at work", e);
+            throw new IllegalStateException("interrupted while waiting for the test registry", e);
         }
         if (answer == null) {
             throw failed("has not answered for " + ANSWER_SECONDS + " s", null);

@@ -89,7 +89,7 @@ public final class TestRegistry implements AutoCloseable {
      */
     public void advance(Duration time) {
         if (time.isNegative()) {
-            throw new IllegalArgumentException("time does not go back: " + time);
+            throw new IllegalArgumentException("cannot advance time by a negative duration: " + time);
         }
         process.order("advance " + time.toMillis());
     }

@@ -90,7 +90,7 @@ class TestRegistryIT {
     @Test
     void whatKeepsItFromStarting_isNamedInTheError(@TempDir Path directory) throws Exception {
         Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"17.0.9\"\n");
-        assertNamed(JavaHomes.PROPERTY, directory.toString(), directory + " is no Java 25 or newer");
+        assertNamed(JavaHomes.PROPERTY, directory.toString(), directory + " is not Java 25 or newer");
         Path below = directory.resolve("release").resolve("cache");
         assertNamed(ServerFiles.PROPERTY, below.toString(), "cannot be unpacked in " + below);
     }

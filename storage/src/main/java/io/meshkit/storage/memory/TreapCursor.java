@@ -78,7 +78,7 @@ final class TreapCursor implements Cursor {
     private Treap row() {
         check();
         if (current == null) {
-            throw new IllegalStateException("the cursor is on no row");
+            throw new IllegalStateException("the cursor is not positioned on a row");
         }
         return current;
     }

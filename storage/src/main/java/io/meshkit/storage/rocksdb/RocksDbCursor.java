@@ -157,7 +157,7 @@ final class RocksDbCursor implements Cursor {
 
     private void requireRow() {
         if (place != Place.ON_ROW) {
-            throw new IllegalStateException("the cursor is on no row");
+            throw new IllegalStateException("the cursor is not positioned on a row");
         }
     }
 

@@ -73,7 +73,8 @@ public final class RocksDbStore implements OrderedStore {
     static RocksDbStore open(
             Path directory, List<Table> tables, RocksDbOptions options, List<CompressionType> compressions) {
         if (new HashSet<>(tables).size() != tables.size() || tables.contains(new Table("default"))) {
-            throw new IllegalArgumentException("tables must differ, and none be named default: " + tables);
+            throw new IllegalArgumentException(
+                    "table names must be distinct, and none may be named default: " + tables);
         }
         return new RocksDbStore(Database.open(directory, List.copyOf(tables), options, compressions), options);
     }
@@ -184,7 +185,7 @@ public final class RocksDbStore implements OrderedStore {
         try {
             return CompactionRoom.bytes(database, options.backgroundJobs());
         } catch (RocksDBException e) {
-            throw RocksDbErrors.explain("ask for the files of", database.directory, e);
+            throw RocksDbErrors.explain("list the files of", database.directory, e);
         } catch (IOException e) {
             throw new StorageException("cannot list the files of " + database.directory, e);
         } finally {

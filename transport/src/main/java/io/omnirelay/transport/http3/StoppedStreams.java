@@ -61,7 +61,8 @@ final class StoppedStreams {
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("This Netty does not tell of STOP_SENDING; cancelled HTTP/3 requests run to their deadline", e);
+            LOG.warn("This Netty version does not report STOP_SENDING; cancelled HTTP/3 requests run to their"
+                    + " deadline", e);
             return null;
         }
     }

@@ -172,7 +172,7 @@ final class JsonReader {
             }
             if (json.nextToken() == JsonToken.VALUE_NULL && !takesNull(valueField)) {
                 if (patchPrefix == null) {
-                    throw fault(json, "a value must not be null", "A merge patch removes by null");
+                    throw fault(json, "a value must not be null", "In a merge patch, null removes a value");
                 }
                 path.setLength(length);
                 continue;

@@ -93,7 +93,7 @@ public final class OpenApi {
 
     private void add(Binding binding) {
         if (!operationIds.add(binding.operationId())) {
-            throw new IllegalArgumentException("Two verbs would share the operationId " + binding.operationId());
+            throw new IllegalArgumentException("Two RPCs would share the operationId " + binding.operationId());
         }
         List<String> names = pathNames.computeIfAbsent(binding.shape(), unused -> binding.pathNames());
         String path = binding.path(names);

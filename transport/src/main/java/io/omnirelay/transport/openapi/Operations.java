@@ -176,7 +176,7 @@ final class Operations {
         Map<String, Object> schema = schemas.of(type);
         String comment = comments.of(type);
         Map<String, Object> response =
-                JsonValues.object("description", comment.isEmpty() ? "The verb succeeded." : comment);
+                JsonValues.object("description", comment.isEmpty() ? "The call succeeded." : comment);
         if (verb.isServerStreaming()) {
             Map<String, Object> events = JsonValues.object("type", "string");
             events.put(

@@ -98,7 +98,8 @@ final class DocumentCheck {
                     "widens-default",
                     category.name(),
                     "the defaults do not allow " + String.join(", ", more),
-                    category.exceptions() ? "ask for an exception with an approver and an end" : "leave it out");
+                    category.exceptions() ? "ask for an exception with an approver and an expiry"
+                            + " time" : "leave it out");
         }
     }
 
@@ -114,7 +115,7 @@ final class DocumentCheck {
     private Optional<Permit> exception(String subject, Deviation written) {
         int before = errors();
         target(subject, written);
-        missing(subject, "approvedBy", written.approvedBy(), "name who answers for it");
+        missing(subject, "approvedBy", written.approvedBy(), "name the person who is responsible for it");
         missing(subject, "reason", written.reason(), "say why");
         if (written.transports().isEmpty() && written.encodings().isEmpty()) {
             error("exception-incomplete", subject, "it allows nothing", "name transports, encodings or both");
@@ -167,7 +168,8 @@ final class DocumentCheck {
             error(
                     "exception-incomplete",
                     subject,
-                    written.expires().isBlank() ? "expires is missing" : "expires is no time: " + written.expires(),
+                    written.expires().isBlank() ? "expires is missing" : "expires is not a valid"
+                            + " time: " + written.expires(),
                     "RFC 3339, for example 2027-01-31T00:00:00Z");
             return Optional.empty();
         }
@@ -176,13 +178,13 @@ final class DocumentCheck {
                     "exception-expired",
                     subject,
                     "the exception for " + written.target() + " expired at " + written.expires(),
-                    "remove it, or have " + written.approvedBy() + " approve a new end");
+                    "remove it, or have " + written.approvedBy() + " approve a new expiry time");
         } else if (expires.isAfter(now.plus(EXCEPTION_MAX))) {
             error(
                     "exception-too-long",
                     subject,
-                    "it ends more than " + EXCEPTION_MAX.toDays() + " days from now",
-                    "choose an earlier end");
+                    "it expires more than " + EXCEPTION_MAX.toDays() + " days from now",
+                    "choose an earlier expiry time");
         } else if (expires.isBefore(now.plus(SOON))) {
             findings.add(new Finding(
                     Severity.WARNING,

@@ -180,7 +180,7 @@ public final class PolicyEvaluator {
                     endpoint.name(),
                     "it names " + words(Way.of(forbidden)) + ", which category " + endpoint.category()
                             + " does not allow",
-                    "leave it out, or ask for an exception with an approver and an end"));
+                    "leave it out, or ask for an exception with an approver and an expiry time"));
         }
         if (!narrowing.transports().isEmpty() && (named & endpoint.ways()) != named) {
             findings.add(new Finding(

@@ -97,13 +97,13 @@ public final class PolicyReader {
             return elements;
         }
         if (value.getKindCase() != Value.KindCase.LIST_VALUE) {
-            error(name, "is no list", "give a list of objects");
+            error(name, "is not a list", "give a list of objects");
             return elements;
         }
         for (Value element : value.getListValue().getValuesList()) {
             String path = name + "[" + elements.size() + "]";
             if (element.getKindCase() != Value.KindCase.STRUCT_VALUE) {
-                error(path, "is no object", "");
+                error(path, "is not an object", "");
             }
             elements.add(new Element(path, element.getStructValue()));
         }
@@ -116,7 +116,7 @@ public final class PolicyReader {
             return "";
         }
         if (value.getKindCase() != Value.KindCase.STRING_VALUE) {
-            error(element.path() + "." + name, "is no text", "");
+            error(element.path() + "." + name, "is not a string", "");
         }
         return value.getStringValue();
     }
@@ -132,7 +132,7 @@ public final class PolicyReader {
             words.add(word.getStringValue());
         }
         if (value.getKindCase() != Value.KindCase.LIST_VALUE || words.contains("")) {
-            error(element.path() + "." + name, "is no list of words", "for example [\"http3\", \"grpc\"]");
+            error(element.path() + "." + name, "is not a list of strings", "for example [\"http3\", \"grpc\"]");
         }
         return words.stream().filter(word -> !word.isEmpty()).toList();
     }

@@ -132,7 +132,7 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
             }
         } else if (!cancelled) {
             cancelled = true;
-            context.cancel(new CancellationException("The caller has gone"));
+            context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
             run(() -> listener().onCancel());
         }
     }
@@ -244,7 +244,7 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
             } catch (RuntimeException | Error e) {
                 if (cancelled) {
                     // A service that goes on after its caller has gone is told so by an exception.
-                    LOG.debug("{} failed after its end", getMethodDescriptor().getFullMethodName(), e);
+                    LOG.debug("{} failed after the call was cancelled", getMethodDescriptor().getFullMethodName(), e);
                 } else {
                     LOG.error("{} failed unexpectedly", getMethodDescriptor().getFullMethodName(), e);
                 }

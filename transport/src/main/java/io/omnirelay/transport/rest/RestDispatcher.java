@@ -161,7 +161,7 @@ public final class RestDispatcher implements ExchangeHandler {
             try {
                 executor.execute(() -> routes.answer(rest, route));
             } catch (RejectedExecutionException e) {
-                rest.fail(overloaded("The server takes no more work"));
+                rest.fail(overloaded("The server is not accepting more requests"));
             }
         } else if (method.equals("OPTIONS")) {
             options(exchange, route.methods());
@@ -236,7 +236,7 @@ public final class RestDispatcher implements ExchangeHandler {
         try {
             call.start();
         } catch (RejectedExecutionException e) {
-            rest.fail(overloaded("The server takes no more work"));
+            rest.fail(overloaded("The server is not accepting more requests"));
         }
     }
 

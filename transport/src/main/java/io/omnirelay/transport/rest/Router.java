@@ -61,7 +61,8 @@ final class Router<T> {
                 node.variable = new Node<>();
                 node.variable.takesRest = segment.rest();
             } else if (node.variable.takesRest != segment.rest()) {
-                throw new IllegalArgumentException("One and many segments at the same place: " + template.text());
+                throw new IllegalArgumentException(
+                        "A single-segment and a multi-segment variable are at the same position: " + template.text());
             }
             node = node.variable;
         }

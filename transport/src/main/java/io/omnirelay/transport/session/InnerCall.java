@@ -153,7 +153,8 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
                 listener.onComplete();
             }
         } catch (RuntimeException e) {
-            LOG.error("{} failed at its end", getMethodDescriptor().getFullMethodName(), e);
+            LOG.error("{} failed in its completion or cancellation"
+                    + " callback", getMethodDescriptor().getFullMethodName(), e);
         }
     }
 
@@ -168,7 +169,7 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
         if (closed.compareAndSet(false, true)) {
             cancelled = true;
             answered(answer(id(), Status.CANCELLED, null), Status.CANCELLED);
-            context.cancel(new CancellationException("The caller has gone"));
+            context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
             ended();
         }
     }

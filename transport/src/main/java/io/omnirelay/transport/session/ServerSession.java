@@ -225,7 +225,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         }
         if (underWay >= limits.sessionCallsMax()) {
             return overloaded(
-                    "More than " + limits.sessionCallsMax() + " calls are under way on the session (sessionCallsMax)");
+                    "More than " + limits.sessionCallsMax() + " calls are in flight on the session (sessionCallsMax)");
         }
         return null;
     }
@@ -251,7 +251,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         try {
             service.executor().execute(call);
         } catch (RejectedExecutionException e) {
-            call.refuse(Status.UNAVAILABLE.withDescription("The server takes no more work"));
+            call.refuse(Status.UNAVAILABLE.withDescription("The server is not accepting more requests"));
         }
     }
 
@@ -290,7 +290,8 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
                 sent = InnerCall.answer(
                         answer.getId(),
                         Status.RESOURCE_EXHAUSTED.withDescription("The answer has "
-                                + answer.getPayload().size() + " bytes, the caller takes " + answerBytesMax),
+                                + answer.getPayload().size()
+                                + " bytes, but the caller accepts at most " + answerBytesMax),
                         new Metadata());
             }
             calls.remove(call.id());

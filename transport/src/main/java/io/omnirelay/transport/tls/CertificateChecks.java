@@ -146,7 +146,7 @@ public final class CertificateChecks {
         for (X509Certificate authority : trusted) {
             validity("CA " + authority.getSubjectX500Principal().getName(), authority, now, expired);
             if (authority.getBasicConstraints() < 0) {
-                problems.add(authority.getSubjectX500Principal().getName() + " is no CA");
+                problems.add(authority.getSubjectX500Principal().getName() + " is not a CA");
             }
         }
         if (expired.size() >= trusted.length) {
@@ -155,8 +155,8 @@ public final class CertificateChecks {
         if (pemBefore != null) {
             Set<X509Certificate> old = new HashSet<>(Arrays.asList(PemMaterial.certificates(pemBefore)));
             if (Collections.disjoint(old, Arrays.asList(trusted))) {
-                problems.add("no CA that is trusted now is trusted any more, and every caller would be cut off:"
-                        + " append the new CA to the old, give out certificates, then remove the old");
+                problems.add("none of the current CAs would remain trusted, and every caller would be cut off: append"
+                        + " the new CA to the old, issue new certificates, then remove the old");
             }
         }
         String chainPem = tls.main().certificateChainPem();

@@ -50,7 +50,7 @@ public final class ClientTls<T> implements Supplier<T> {
             String again = String.valueOf(e.getMessage());
             if (!again.equals(problem)) {
                 problem = again;
-                LOG.warn("the client's TLS material cannot be used, the one before still is: {}", again);
+                LOG.warn("the client's new TLS material cannot be used; keeping the previous material: {}", again);
             }
         }
         return context;

@@ -19,7 +19,8 @@ public final class ClientTlsFailures {
 
     private static final Explanation CERTIFICATE_MISSING = new Explanation(
             "The server requires a client certificate",
-            "Give the client a certificate and its key; one that no CA of the server has signed is not shown");
+            "Give the client a certificate and its key; a certificate that none of the server's CAs has signed is not"
+                    + " sent");
     private static final Explanation CERTIFICATE_EXPIRED =
             new Explanation("The server says that the client certificate has expired", "Renew the client certificate");
     private static final Explanation CERTIFICATE_REFUSED = new Explanation(
@@ -30,17 +31,18 @@ public final class ClientTlsFailures {
     private static final Explanation SERVER_UNKNOWN = new Explanation(
             "No trusted CA has signed the server's certificate", "Check that the client's CA file is the server's");
     private static final Explanation SERVER_NAME = new Explanation(
-            "The server's certificate is of another name",
+            "The server's certificate does not match the host name",
             "Connect under a name in the certificate, or have the name added to it");
     /** QUIC does not say which. */
     private static final Explanation SERVER_REFUSED = new Explanation(
-            "The server's certificate does not hold: it is of another CA or another name, or not valid now",
+            "The server's certificate failed verification: it is from another CA, for another name, or not valid now",
             "Check the client's CA file, the name under which it connects, and both clocks");
 
     private static final Explanation NO_TLS =
-            new Explanation("What answers speaks no TLS", "Check the port of the endpoint");
+            new Explanation("The server does not speak TLS on this port", "Check the port of the endpoint");
     private static final Explanation TLS_VERSION =
-            new Explanation("The other side has no TLS 1.3", "Only TLS 1.3 is spoken; check the port of the endpoint");
+            new Explanation("The other side does not support TLS 1.3",
+                    "Only TLS 1.3 is supported; check the port of the endpoint");
 
     /** Null if the failure is none of TLS, or says nothing. */
     public static @Nullable Explanation explain(@Nullable Throwable failure) {

@@ -64,7 +64,7 @@ public final class ListenerTls {
     public QuicSslContext quic() {
         QuicSslContext context = current.quic();
         if (context == null) {
-            throw new IllegalStateException("QUIC is not to be had");
+            throw new IllegalStateException("QUIC is not available");
         }
         return context;
     }

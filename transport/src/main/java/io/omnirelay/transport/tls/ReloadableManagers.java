@@ -41,7 +41,7 @@ public final class ReloadableManagers {
         try {
             return new Pair(OneKey.of(tls), TrustedCas.of(List.of(PemMaterial.certificates(tls.trustedCaPem()))));
         } catch (GeneralSecurityException e) {
-            throw new IllegalArgumentException("The TLS material does not hold: " + e.getMessage(), e);
+            throw new IllegalArgumentException("The TLS material is invalid: " + e.getMessage(), e);
         }
     }
 

@@ -35,7 +35,7 @@ final class ServerKeys extends X509ExtendedKeyManager {
             List<String> names = names(entries.get(index).chain().get(0));
             if (names.isEmpty()) {
                 throw new IllegalArgumentException(
-                        "An additional certificate carries no DNS name: nobody would see it");
+                        "An additional certificate carries no DNS name: it would never be served");
             }
             for (String name : names) {
                 if (byName.putIfAbsent(name, index) != null) {

@@ -52,7 +52,7 @@ public final class TlsContexts {
             }
             return finish(builder, ApplicationProtocolNames.HTTP_2);
         } catch (SSLException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("The TLS material of the client does not hold: " + e.getMessage(), e);
+            throw new IllegalArgumentException("The TLS material of the client is invalid: " + e.getMessage(), e);
         }
     }
 
@@ -65,7 +65,7 @@ public final class TlsContexts {
             }
             return finish(builder.clientAuth(clientAuth(main, clients)), protocols);
         } catch (SSLException | IllegalArgumentException e) {
-            throw new IllegalArgumentException("The TLS material of the server does not hold: " + e.getMessage(), e);
+            throw new IllegalArgumentException("The TLS material of the server is invalid: " + e.getMessage(), e);
         }
     }
 

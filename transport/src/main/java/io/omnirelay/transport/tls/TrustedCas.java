@@ -20,7 +20,7 @@ public final class TrustedCas {
         try {
             store.load(null, null);
         } catch (IOException e) {
-            throw new UncheckedIOException("an empty store", e);
+            throw new UncheckedIOException("cannot create an empty key store", e);
         }
         int index = 0;
         for (X509Certificate authority : authorities) {

@@ -139,7 +139,7 @@ public final class WatchedTls {
     private void use(ServerTls now) {
         if (now.equals(used)) {
             if (failures > 0 && problem != null) {
-                LOG.info("TLS certificates of {}: the files hold again what is in use", name);
+                LOG.info("TLS certificates of {}: the files match the certificates in use again", name);
                 problem = null;
             }
             return;
@@ -174,6 +174,6 @@ public final class WatchedTls {
         }
         problem = why;
         failures++;
-        LOG.error("TLS certificates of {} NOT reloaded, those since {} stay in use: {}", name, usedSince, why);
+        LOG.error("TLS certificates of {} NOT reloaded, those loaded at {} stay in use: {}", name, usedSince, why);
     }
 }

@@ -81,7 +81,7 @@ public record HttpBinding(
         if (path.last().getJavaType() != FieldDescriptor.JavaType.MESSAGE
                 || path.last().isRepeated()) {
             throw new IllegalArgumentException(
-                    "A body is a message: " + path.last().getFullName());
+                    "The body field must be a message: " + path.last().getFullName());
         }
         return path;
     }

@@ -24,7 +24,7 @@ public record PathTemplate(String text, List<Segment> segments, String verb) {
     /** @throws IllegalArgumentException if the template is malformed or uses what is not served */
     public static PathTemplate parse(String text) {
         if (!text.startsWith("/") || text.length() < 2) {
-            throw new IllegalArgumentException("A path template starts with a slash: " + text);
+            throw new IllegalArgumentException("A path template must start with a slash: " + text);
         }
         int colon = text.lastIndexOf(':');
         boolean hasVerb = colon > text.lastIndexOf('/') && colon > text.lastIndexOf('}');
@@ -47,7 +47,7 @@ public record PathTemplate(String text, List<Segment> segments, String verb) {
             return new Segment(part, false, false);
         }
         if (!part.endsWith("}")) {
-            throw new IllegalArgumentException("A variable takes whole segments: " + text);
+            throw new IllegalArgumentException("A variable must span whole segments: " + text);
         }
         String inner = part.substring(1, part.length() - 1);
         int equals = inner.indexOf('=');

@@ -90,7 +90,7 @@ class PolicyEvaluatorTest {
                         + "{'categories':[{'name':'control-plane','transports':['htp3','grpc']}]}",
                 "unknown-encoding; ERROR; control-plane; did you mean protobuf?; "
                         + "{'categories':[{'name':'control-plane','encodings':['protobuff','protobuf']}]}",
-                "widens-default; ERROR; control-plane; ask for an exception with an approver and an end; "
+                "widens-default; ERROR; control-plane; ask for an exception with an approver and an expiry time; "
                         + "{'categories':[{'name':'control-plane','encodings':['protobuf','raw']}]}",
                 "widens-default; ERROR; internal; leave it out; "
                         + "{'categories':[{'name':'internal','transports':['grpc','http2']}]}",
@@ -98,7 +98,7 @@ class PolicyEvaluatorTest {
                         + "leave one of http3+protobuf, grpc-h3+protobuf, grpc+protobuf; "
                         + "{'categories':[{'name':'control-plane','transports':['http2']}]}",
                 "way-forbidden; ERROR; meshkit.v1.PeerService; "
-                        + "leave it out, or ask for an exception with an approver and an end; "
+                        + "leave it out, or ask for an exception with an approver and an expiry time; "
                         + "{'categories':[" + STRICT
                         + "],'endpoints':[{'name':'meshkit.v1.PeerService','transports':['http3','http2'],"
                         + "'encodings':['protobuf']}]}",
@@ -111,7 +111,7 @@ class PolicyEvaluatorTest {
                         + "{'endpoints':[{'name':'meshkit.v1.PeerService','transports':['http1']}]}",
                 "downgrade-allowed; INFO; meshkit.v1.PeerService; narrow category control-plane to refuse them; {}",
                 "refused; INFO; meshkit.v1.PeerService; ``; {'categories':[" + STRICT + "]}",
-                "exception-incomplete; ERROR; exceptions[0]; name who answers for it; "
+                "exception-incomplete; ERROR; exceptions[0]; name the person who is responsible for it; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'reason':'r',"
                         + "'expires':'2026-09-01T00:00:00Z'}]}",
                 "exception-incomplete; ERROR; exceptions[0]; say why; "
@@ -129,10 +129,10 @@ class PolicyEvaluatorTest {
                 "exception-forbidden; ERROR; exceptions[0]; remove it; "
                         + "{'exceptions':[{'category':'internal','transports':['http2'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2026-09-01T00:00:00Z'}]}",
-                "exception-expired; ERROR; exceptions[0]; remove it, or have ada approve a new end; "
+                "exception-expired; ERROR; exceptions[0]; remove it, or have ada approve a new expiry time; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2026-06-01T14:00:00+02:00'}]}",
-                "exception-too-long; ERROR; exceptions[0]; choose an earlier end; "
+                "exception-too-long; ERROR; exceptions[0]; choose an earlier expiry time; "
                         + "{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada',"
                         + "'reason':'r','expires':'2027-06-03T00:00:00Z'}]}",
                 "exception-expires-soon; WARNING; exceptions[0]; calls that need it will be refused then; "

@@ -153,7 +153,7 @@ class TlsErrorsTest {
         TlsMaterial strange = TestAuthority.material(STRANGER.client(DAY, ALICE), CA.pem());
         RegistryException error = failure(demanding, transport, strange);
         assertThat(error).hasMessageContaining("requires a client certificate");
-        assertThat(error.detail().getHint()).contains("no CA of the server has signed");
+        assertThat(error.detail().getHint()).contains("none of the server's CAs has signed");
         awaitRefusal(demanding, "NO_CERTIFICATE");
     }
 
@@ -170,7 +170,7 @@ class TlsErrorsTest {
         assertThat(failure(asking, transport, TlsMaterial.trusting(STRANGER.pem())))
                 .hasMessageContaining(
                         transport.equals("http3")
-                                ? "of another CA"
+                                ? "from another CA"
                                 : "No trusted CA has signed the server's certificate");
     }
 

@@ -24,9 +24,8 @@ public final class GrowthWatches {
 
     /** For whoever is refused, or will be. */
     static final String WATCHERS_MAX_HINT =
-            "A node takes watch.watchers-max watches, 10,000 unless it is told otherwise."
-                    + " For more of them, start the quorum anew, for example by:"
-                    + " OMNIRELAY_WATCH_WATCHERS_MAX=20000 ./omnirelay quorum up";
+            "A node accepts watch.watchers-max watches, 10,000 by default. To allow more, restart the quorum, for"
+                    + " example with: OMNIRELAY_WATCH_WATCHERS_MAX=20000 ./omnirelay quorum up";
 
     private static final int DELETES_UNDER_WAY = 64;
 
@@ -65,7 +64,7 @@ public final class GrowthWatches {
                     run.say("%,d watchers: FAILED: %s", watchers, step.failure());
                 } else {
                     run.say(
-                            "%,d watchers: %,.0f changes/s, %,.0f told/s, p50 %.1f ms, p99 %.1f ms, wrong: %d",
+                            "%,d watchers: %,.0f changes/s, %,.0f events/s, p50 %.1f ms, p99 %.1f ms, wrong: %d",
                             watchers,
                             sample.changesPerSecond(),
                             sample.deliveredPerSecond(),
@@ -113,7 +112,7 @@ public final class GrowthWatches {
     }
 
     private void removeWatched() throws InterruptedException {
-        run.say("deleting what is watched, of this run or an earlier one");
+        run.say("deleting the watched shards of this run or an earlier one");
         Driver any = run.drivers().apply(watched);
         Bulk.forEach(
                 plan.watchedShards(),

@@ -23,11 +23,11 @@ final class IdleWait {
     record Outcome(double seconds, double cores, boolean reached) {
         String describe() {
             if (Double.isNaN(cores)) {
-                return "whether they are calm is unknown";
+                return "whether they are idle is unknown";
             }
             return String.format(
                     Locale.ROOT,
-                    reached ? "calm after %.0f s (%.2f cores)" : "NOT calm within %.0f s (%.2f cores): measured anyway",
+                    reached ? "idle after %.0f s (%.2f cores)" : "NOT idle within %.0f s (%.2f cores): measured anyway",
                     seconds,
                     cores);
         }

@@ -73,7 +73,7 @@ public final class Bulk {
         try {
             ended.get();
         } catch (ExecutionException e) {
-            throw new IllegalStateException("what is tolerated cannot be told", e.getCause());
+            throw new IllegalStateException("failed to check whether a failure is tolerated", e.getCause());
         }
     }
 }

@@ -160,8 +160,9 @@ public final class HtmlReport {
         if (results.trickles().isEmpty()) {
             return;
         }
-        page.append("<h2>From a start on</h2>");
-        line("Single puts at a steady rate. CPU is all that the nodes have spent, also on compiling and when idle.");
+        page.append("<h2>After a cold start</h2>");
+        line("Single puts at a steady rate. CPU is the nodes' total CPU time, including JIT compilation and idle"
+                + " periods.");
         row("th", TrickleWindow.HEADINGS.toArray(String[]::new));
         results.trickles().forEach(window -> row("td", window.cells().toArray(String[]::new)));
         page.append("</table>");

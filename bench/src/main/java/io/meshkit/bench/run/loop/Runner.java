@@ -54,7 +54,7 @@ public final class Runner {
                     Sample sample = measure(line, cell, round);
                     if (sample == null) {
                         progress.say(
-                                "%3d/%d %s has no %s",
+                                "%3d/%d %s does not support %s",
                                 done, of, line.name(), cell.work().label());
                         continue;
                     }

@@ -143,7 +143,7 @@ public final class SideBySide {
             for (Map.Entry<Contenders, Contender> system :
                     new TreeMap<>(systems).reversed().entrySet()) {
                 progress.say(
-                        "%s: starting anew for %d puts per second",
+                        "%s: restarting for %d puts per second",
                         system.getKey().label(), rate);
                 system.getValue().stop();
                 system.getValue().start();

@@ -34,7 +34,7 @@ public enum Way {
                 return way;
             }
         }
-        throw new IllegalArgumentException("'" + label + "' is none of "
+        throw new IllegalArgumentException("'" + label + "' is not one of "
                 + Arrays.stream(values()).map(Way::label).collect(Collectors.joining(", ")));
     }
 }

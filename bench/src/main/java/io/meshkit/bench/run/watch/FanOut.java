@@ -156,7 +156,7 @@ public final class FanOut {
         }
         await(
                 reading,
-                "to be told of the warm-up",
+                "to receive the warm-up changes",
                 watch -> watch.sequence().last() >= writer.newest(watch.namespace()));
     }
 
@@ -202,7 +202,7 @@ public final class FanOut {
                     throw new IllegalStateException("a watch has ended: " + ended);
                 }
                 if (System.nanoTime() - began > STEP_LIMIT_NANOS) {
-                    throw new IllegalStateException("waited in vain for a watch " + what);
+                    throw new IllegalStateException("timed out waiting for a watch " + what);
                 }
                 Thread.sleep(5);
             }
@@ -213,7 +213,7 @@ public final class FanOut {
     private static void awaitQuietly(List<LightWatch> watches, Map<String, List<Long>> journal)
             throws InterruptedException {
         try {
-            await(watches, "to be told of everything", watch -> {
+            await(watches, "to receive all changes", watch -> {
                 List<Long> revisions = journal.getOrDefault(watch.namespace(), List.of());
                 return revisions.isEmpty() || watch.sequence().last() >= revisions.getLast();
             });

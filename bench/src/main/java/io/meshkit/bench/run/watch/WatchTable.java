@@ -8,8 +8,8 @@ import java.util.Locale;
 /** The results of {@code bench watch} for people. */
 public final class WatchTable {
     private static final String WATCHES =
-            "watchers  stalled  rounds  changes/s  told/s      p50 ms    p99 ms    max ms  lag p50  lag p99  wrong "
-                    + " catch-up ms  RSS MiB  KiB/watcher  node  client  others";
+            "watchers  stalled  rounds  changes/s  events/s    p50 ms    p99 ms    max ms  lag p50  lag p99  wrong"
+                    + "  catch-up ms  RSS MiB  KiB/watcher  node  client  others";
     private static final String PAGES =
             "  shards  pages  import s       s  page p50 ms  page p99 ms  changes  revisions  wrong  RSS MiB";
 
@@ -30,9 +30,9 @@ public final class WatchTable {
         lines.addAll(effects(samples));
         lines.add("");
         lines.add(
-                "Medians over the rounds. told/s: deliveries; delays from the sending of a change to its arrival, lag:"
-                        + " from its acknowledgement. wrong: watchers whose sequence is not the journal's. node, client,"
-                        + " others: cores.");
+                "Medians over the rounds. events/s: deliveries; delays from the sending of a change to its arrival,"
+                        + " lag: from its acknowledgement. wrong: watchers whose sequence is not the journal's. node,"
+                        + " client, others: cores.");
         return String.join("\n", lines) + "\n";
     }
 

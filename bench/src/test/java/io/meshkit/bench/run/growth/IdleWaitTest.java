@@ -38,13 +38,13 @@ class IdleWaitTest {
     void await_neverCalm_endsAtTheBound_andSaysSo() throws InterruptedException {
         IdleWait.Outcome outcome = await(3, 1.9, 1.8, 1.7);
         assertThat(outcome).isEqualTo(new IdleWait.Outcome(3, 1.7, false));
-        assertThat(outcome.describe()).isEqualTo("NOT calm within 3 s (1.70 cores): measured anyway");
+        assertThat(outcome.describe()).isEqualTo("NOT idle within 3 s (1.70 cores): measured anyway");
     }
 
     @Test
     void await_boundOfNothing_looksOnce() throws InterruptedException {
         assertThat(await(0, 1.5).reached()).isFalse();
-        assertThat(await(0, 0.1).describe()).isEqualTo("calm after 1 s (0.10 cores)");
+        assertThat(await(0, 0.1).describe()).isEqualTo("idle after 1 s (0.10 cores)");
     }
 
     @Test

@@ -36,7 +36,7 @@ class PlanTest {
         for (Work work : Work.values()) {
             assertThat(Work.of(work.label())).isEqualTo(work);
         }
-        assertThatThrownBy(() -> Work.of("puts")).hasMessageContaining("'puts' is none of put, read-linearizable");
+        assertThatThrownBy(() -> Work.of("puts")).hasMessageContaining("'puts' is not one of put, read-linearizable");
     }
 
     @Test

@@ -86,7 +86,8 @@ public final class QuorumResolverProvider extends NameResolverProvider {
                 List<EquivalentAddressGroup> found =
                         nodes.stream().flatMap(Nodes::lookUp).toList();
                 if (found.isEmpty()) {
-                    told.onError(Status.UNAVAILABLE.withDescription("no node's name resolves: " + nodes));
+                    told.onError(Status.UNAVAILABLE.withDescription(
+                            "cannot resolve the host name of any node: " + nodes));
                 } else {
                     told.onResult(ResolutionResult.newBuilder()
                             .setAddressesOrError(StatusOr.fromValue(found))

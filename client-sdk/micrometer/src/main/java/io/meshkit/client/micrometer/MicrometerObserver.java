@@ -70,7 +70,8 @@ public final class MicrometerObserver implements ClientObserver {
                 .register(registry);
         this.shardsLost = counter("shards.lost", "Shards that were lost with their lease", Tags.empty());
         this.leasesLost =
-                counter("leases.lost", "Leases that ended, or may have, while they were kept alive", Tags.empty());
+                counter("leases.lost",
+                        "Leases that expired, or may have expired, while they were kept alive", Tags.empty());
     }
 
     private Counter counter(String name, String description, Tags own) {
@@ -93,7 +94,7 @@ public final class MicrometerObserver implements ClientObserver {
     @Override
     public void watchConnected(String method, boolean again) {
         if (again) {
-            counter("watch.reconnects", "Connections of watches after their first", Tags.of("method", method))
+            counter("watch.reconnects", "Reconnections of watches", Tags.of("method", method))
                     .increment();
         }
     }
@@ -133,7 +134,7 @@ public final class MicrometerObserver implements ClientObserver {
     public void downgraded(DowngradeEvent event) {
         counter(
                         "downgrades",
-                        "Changes from the preferred transport to a lesser one",
+                        "Downgrades from the preferred transport to a fallback",
                         Tags.of("reason", event.reason().label()))
                 .increment();
     }
@@ -157,7 +158,7 @@ public final class MicrometerObserver implements ClientObserver {
             stop(outcome, report.info().negotiated().transport().label());
             int retries = report.info().attempts() - 1;
             if (retries > 0) {
-                counter("retries", "Attempts after the first", Tags.of("method", method))
+                counter("retries", "Attempts of calls after the first attempt", Tags.of("method", method))
                         .increment(retries);
             }
         }
@@ -169,7 +170,7 @@ public final class MicrometerObserver implements ClientObserver {
 
         private void stop(String outcome, String transport) {
             sample.stop(Timer.builder(NAME + "calls")
-                    .description("Calls with all their attempts")
+                    .description("Duration of calls, including all their attempts")
                     .tags(tags.and("method", method, "outcome", outcome, "transport", transport))
                     .register(registry));
         }

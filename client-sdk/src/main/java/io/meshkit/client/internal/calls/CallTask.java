@@ -423,7 +423,7 @@ public final class CallTask<Q extends Message, R extends Message>
                 case OVERLOADED, NO_LEADER, NO_QUORUM ->
                     detail = RegistryException.detail(
                                     ErrorCode.DEADLINE_EXCEEDED,
-                                    "no outcome after " + attempts.get() + " attempts; the last: "
+                                    "no outcome after " + attempts.get() + " attempts; last error: "
                                             + detail.getMessage(),
                                     detail.getHint())
                             .build();

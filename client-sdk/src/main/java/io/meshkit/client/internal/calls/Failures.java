@@ -122,7 +122,7 @@ public final class Failures {
             return detail;
         }
         return detail.toBuilder()
-                .setMessage("no answer in time; the one before was: "
+                .setMessage("no answer in time; previous error: "
                         + earlier.detail().getMessage())
                 .setHint(earlier.detail().getHint())
                 .build();
@@ -162,10 +162,10 @@ public final class Failures {
     private static String remedy(@Nullable Throwable cause) {
         String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
         if (causedBy(cause, CertificateNotYetValidException.class) != null) {
-            return "The node's certificate is not valid yet, and here it is " + now + ": is this clock right?";
+            return "The node's certificate is not valid yet, and the local time is " + now + ": is this clock right?";
         }
         if (causedBy(cause, CertificateExpiredException.class) != null) {
-            return "The node's certificate has expired, and here it is " + now
+            return "The node's certificate has expired, and the local time is " + now
                     + ": renew it, unless this clock is wrong.";
         }
         return "Check that the CA and the client certificate belong to this quorum.";

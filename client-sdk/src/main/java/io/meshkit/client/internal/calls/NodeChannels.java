@@ -106,7 +106,7 @@ final class NodeChannels {
                     .build();
         } catch (LinkageError e) {
             // The application brings another Netty, in which HTTP/3 is not, or is otherwise.
-            throw new UnsupportedOperationException("HTTP/3 is not to be had beside this application's Netty: " + e, e);
+            throw new UnsupportedOperationException("HTTP/3 is not available with this application's Netty: " + e, e);
         }
     }
 

@@ -127,7 +127,8 @@ public final class RegionRoute {
             return detail;
         }
         String hint = credential
-                ? "Use a certificate or a JWT that all regions trust, with a binding made at the primary, and trust the CA of every region. Tokens and local.* bindings hold in one region only."
+                ? "Use a certificate or a JWT that all regions trust, with a binding made at the primary, and trust the"
+                        + " CA of every region. Tokens and local.* bindings are valid in one region only."
                 : "Check that the nodes of that region can be reached from here. If it is gone, promote another.";
         return detail.toBuilder()
                 .setMessage("at the primary, region " + router.region() + ": " + detail.getMessage())

@@ -20,7 +20,7 @@ public record Security(
 
     public Security {
         if ((certificate == null) != (key == null)) {
-            throw new IllegalArgumentException("a client certificate and its key go together");
+            throw new IllegalArgumentException("a client certificate and its key must be set together");
         }
     }
 }

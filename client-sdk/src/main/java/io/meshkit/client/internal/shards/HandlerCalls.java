@@ -57,7 +57,7 @@ public final class HandlerCalls {
             try {
                 stage = Objects.requireNonNull(
                         handler.released(shard),
-                        "released has returned null: return a stage that completes when the work has stopped");
+                        "released() returned null: return a stage that completes when the work has stopped");
             } catch (Throwable e) { // As above.
                 steps.execute(() -> then.accept(e));
                 return;

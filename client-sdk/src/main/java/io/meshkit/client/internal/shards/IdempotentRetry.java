@@ -67,9 +67,9 @@ public final class IdempotentRetry {
 
     private static void tell(@Nullable String method, int failures, RegistryException met) {
         if (failures == FAILURES_TO_TELL) {
-            LOG.warn("{} has no outcome yet, and is repeated", method, met);
+            LOG.warn("the outcome of {} is still unknown; retrying", method, met);
         } else {
-            LOG.debug("{} has no outcome yet", method, met);
+            LOG.debug("the outcome of {} is still unknown", method, met);
         }
     }
 

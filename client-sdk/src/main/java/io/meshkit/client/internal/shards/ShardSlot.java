@@ -59,10 +59,10 @@ final class ShardSlot {
     enum Phase {
         FREE(""),
         CLAIMING(""),
-        STARTING("beginning"),
+        STARTING("starting"),
         SERVING(""),
-        STOPPING("letting go"),
-        DRAINING("letting go"),
+        STOPPING("releasing it"),
+        DRAINING("releasing it"),
         LOSING("stopping"),
         STOPPED(""),
         RELEASING("");
@@ -112,7 +112,7 @@ final class ShardSlot {
         if (!phase.handling().isEmpty() && !slowTold && nowNanos - sinceNanos > SLOW_NANOS) {
             slowTold = true;
             LOG.warn(
-                    "{}: its handler is {} since {} s; nobody else can have the shard meanwhile",
+                    "{}: its handler has been {} for {} s; no other worker can take the shard meanwhile",
                     shard,
                     phase.handling(),
                     TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos));

@@ -328,7 +328,8 @@ public final class ShardSlots {
             } else {
                 long pauseNanos = slot.failed(context.nanoTime());
                 steps.later(() -> settle(slot), pauseNanos);
-                LOG.warn("{}: its handler has not begun; it is given back, and taken again later", shard, thrown);
+                LOG.warn("{}: its handler failed to start; releasing the shard, will claim it again"
+                        + " later", shard, thrown);
                 stopped(slot, shard, false);
             }
             settle(slot);
@@ -351,7 +352,7 @@ public final class ShardSlots {
                     if (thrown == null) {
                         stopped(slot, shard, false);
                     } else {
-                        LOG.warn("{}: its handler has failed to let it go, and is called again", shard, thrown);
+                        LOG.warn("{}: its handler failed to release the shard; will retry", shard, thrown);
                         enter(slot, Phase.DRAINING);
                         int turn = slot.turn;
                         steps.later(
@@ -372,7 +373,7 @@ public final class ShardSlots {
         enter(slot, Phase.LOSING);
         handler.lost(shard, thrown -> {
             if (thrown != null) {
-                LOG.warn("{}: its handler has thrown when the shard was lost", shard, thrown);
+                LOG.warn("{}: its handler threw an exception when the shard was lost", shard, thrown);
             }
             stopped(slot, shard, true);
             settle(slot);

@@ -123,8 +123,8 @@ public final class WorkerLease {
             toldNanos = now;
             if (refusal.code() == ErrorCode.ALREADY_EXISTS) {
                 LOG.warn(
-                        "{}: another process has this node id, or an earlier one was not closed. This one gets its shards when"
-                                + " the lease of that one has ended: {}",
+                        "{}: another process has this node id, or an earlier one was not closed. This process gets its"
+                                + " shards when the other's lease has expired: {}",
                         this,
                         refusal.getMessage());
             } else {
@@ -230,7 +230,7 @@ public final class WorkerLease {
         stopKeeping();
         id = 0;
         if (acting) {
-            events.suspended("the registry has ended its lease");
+            events.suspended("its lease has expired or was revoked");
         }
         events.ended();
     }
@@ -257,7 +257,7 @@ public final class WorkerLease {
         var unused = removal(lease, within)
                 .whenComplete((answer, failure) -> steps.execute(() -> {
                     if (failure != null) {
-                        LOG.debug("{} was not removed: its lease will end", this, failure);
+                        LOG.debug("failed to remove {}; its lease will expire", this, failure);
                     }
                     then.run();
                 }));

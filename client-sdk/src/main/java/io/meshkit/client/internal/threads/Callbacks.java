@@ -50,7 +50,7 @@ public final class Callbacks implements Executor {
         try {
             event.run();
         } catch (RuntimeException | LinkageError | AssertionError e) {
-            LOG.warn("{} has thrown; the client goes on", whom, e);
+            LOG.warn("{} threw an exception; the client continues", whom, e);
         }
     }
 

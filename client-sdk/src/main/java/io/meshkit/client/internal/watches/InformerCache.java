@@ -86,7 +86,7 @@ public final class InformerCache<T extends Message> {
     private void gather(List<RegistryRecord> records) {
         TreeMap<String, T> into = arriving;
         if (into == null) {
-            throw new IllegalStateException("state outside of an initial state");
+            throw new IllegalStateException("received a state message outside of an initial state");
         }
         for (RegistryRecord record : records) {
             T value = type.unwrap().apply(record);

@@ -85,7 +85,7 @@ final class WatchResumeState {
         }
         if (resumed) {
             if (message.getRevision() > revision) {
-                return broken("it would go on after revision " + message.getRevision() + ", and " + revision
+                return broken("it would resume after revision " + message.getRevision() + ", and " + revision
                         + " was delivered last");
             }
             opened = true;

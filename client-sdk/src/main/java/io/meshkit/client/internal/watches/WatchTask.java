@@ -145,7 +145,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
             context.observer().watchEnded(method.getBareMethodName());
             if (failure != null) {
                 // Whoever listens need not have asked for the end.
-                LOG.warn("the watch by {} has ended", method.getBareMethodName(), failure);
+                LOG.warn("watch {} failed and was closed", method.getBareMethodName(), failure);
             }
             RegistryException why = failure;
             tell(() -> listener.onClosed(why));
@@ -162,7 +162,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         } catch (RuntimeException | LinkageError | AssertionError e) {
             if (!closed) {
                 LOG.warn(
-                        "a listener to {} has thrown at revision {}; the watch goes on",
+                        "a listener of {} threw an exception at revision {}; the watch continues",
                         method.getBareMethodName(),
                         course.revision(),
                         e);
@@ -290,7 +290,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
                 case BROKEN -> {
                     return local(
                             ErrorCode.INTERNAL,
-                            "node " + connection.node().endpoint() + " sent what cannot be: " + course.fault(),
+                            "node " + connection.node().endpoint() + " violated the watch protocol: " + course.fault(),
                             "Look at the node's log.");
                 }
                 case DELIVER -> {

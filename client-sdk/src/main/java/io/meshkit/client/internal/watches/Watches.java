@@ -43,7 +43,7 @@ public final class Watches {
             }
         }
         throw new IllegalArgumentException(
-                "no verb watches with a " + request.getDescriptorForType().getFullName());
+                "no watch RPC accepts a " + request.getDescriptorForType().getFullName());
     }
 
     private synchronized void ended(WatchTask<?> task) {

@@ -285,7 +285,7 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
     @Override
     protected void handleHttp3Exception(ChannelHandlerContext context, Http3Exception exception) {
         end(Status.INTERNAL
-                .withDescription("The answer is no HTTP/3: " + exception.getMessage())
+                .withDescription("The answer is not valid HTTP/3: " + exception.getMessage())
                 .withCause(exception));
         reset(Http3ErrorCode.H3_MESSAGE_ERROR);
     }

@@ -56,7 +56,7 @@ final class ConnectFailures {
 
     private static String words(Kind kind, Throwable cause) {
         if (kind == Kind.UNKNOWN_HOST) {
-            return "the name is not known";
+            return "the host name cannot be resolved";
         }
         if (kind == Kind.REFUSED) {
             return "the UDP port is closed";

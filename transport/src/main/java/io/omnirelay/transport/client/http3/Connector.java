@@ -220,7 +220,7 @@ final class Connector {
             fail(
                     answered
                             ? new Http3ConnectException(
-                                    Kind.TIMEOUT, "the handshake did not end within " + limitMs + " ms", null)
+                                    Kind.TIMEOUT, "the handshake did not complete within " + limitMs + " ms", null)
                             : new Http3ConnectException(Kind.NO_ANSWER, "no answer within " + limitMs + " ms", null));
         }
 

@@ -313,7 +313,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
 
     private static RegistryException notStarted() {
         return new RegistryException(RegistryException.detail(
-                        ErrorCode.NO_QUORUM, "the node stopped before it looked at the call", "Ask another node.")
+                        ErrorCode.NO_QUORUM, "the node stopped before it processed the call", "Ask another node.")
                 .setApplied(Applied.APPLIED_NO)
                 .build());
     }

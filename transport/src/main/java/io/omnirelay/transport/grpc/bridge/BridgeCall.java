@@ -170,7 +170,7 @@ final class BridgeCall<Q, R> extends ServerCall<Q, R> {
         } else if (!cancelled) {
             cancelled = true;
             closed.set(true);
-            context.cancel(new CancellationException("The caller has gone"));
+            context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
             run(() -> listener().onCancel());
         }
     }

@@ -173,7 +173,8 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
             refuse(HttpResponseStatus.OK, e.getStatus());
         } catch (RejectedExecutionException e) {
             call = null;
-            refuse(HttpResponseStatus.OK, Status.UNAVAILABLE.withDescription("The server takes no more work"));
+            refuse(HttpResponseStatus.OK, Status.UNAVAILABLE.withDescription(
+                    "The server is not accepting more requests"));
         }
     }
 

@@ -54,7 +54,7 @@ public final class GrpcStatus {
         try {
             status = Status.fromCodeValue(Integer.parseInt(code.toString().strip()));
         } catch (NumberFormatException e) {
-            return Status.UNKNOWN.withDescription("grpc-status is no number: " + code);
+            return Status.UNKNOWN.withDescription("grpc-status is not a number: " + code);
         }
         return message == null ? status : status.withDescription(decode(message.toString()));
     }

@@ -145,7 +145,7 @@ public final class MessageReader {
             return new Bytes(bytes, bytes.length);
         } catch (IOException e) {
             throw Status.INTERNAL
-                    .withDescription("The message does not inflate")
+                    .withDescription("The message cannot be decompressed")
                     .withCause(e)
                     .asRuntimeException();
         }
