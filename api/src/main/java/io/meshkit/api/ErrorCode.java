@@ -15,7 +15,7 @@ public enum ErrorCode {
     INVALID_REQUEST(1, GrpcStatus.INVALID_ARGUMENT, 400, 2, Applied.APPLIED_NO, false),
     /** No credential, or one that does not hold. */
     UNAUTHENTICATED(2, GrpcStatus.UNAUTHENTICATED, 401, 3, Applied.APPLIED_NO, false),
-    /** The credential holds, but not for this verb. */
+    /** The credential is valid, but not for this RPC. */
     FORBIDDEN(3, GrpcStatus.PERMISSION_DENIED, 403, 3, Applied.APPLIED_NO, false),
     /** The named record, or the path, does not exist. */
     NOT_FOUND(4, GrpcStatus.NOT_FOUND, 404, 4, Applied.APPLIED_NO, false),
@@ -25,7 +25,7 @@ public enum ErrorCode {
     REVISION_MISMATCH(6, GrpcStatus.FAILED_PRECONDITION, 412, 6, Applied.APPLIED_NO, false),
     /** The caller's epoch or fencing token is not the current one. */
     STALE_FENCING_TOKEN(7, GrpcStatus.FAILED_PRECONDITION, 412, 6, Applied.APPLIED_NO, false),
-    /** The lease that the request rests on has ended. */
+    /** The lease that the request depends on has expired or was revoked. */
     LEASE_EXPIRED(8, GrpcStatus.FAILED_PRECONDITION, 412, 6, Applied.APPLIED_NO, false),
     /** The state does not allow it now: an illegal transition, a guard. */
     PRECONDITION_FAILED(9, GrpcStatus.FAILED_PRECONDITION, 412, 6, Applied.APPLIED_NO, false),

@@ -13,7 +13,7 @@ public final class ExperimentPlans {
 
     private ExperimentPlans() {}
 
-    /** @param problem is told each wrong field, and what is wrong with it */
+    /** @param problem receives each invalid field, and what is wrong with it */
     public static void check(ExperimentPlan plan, BiConsumer<String, String> problem) {
         ExperimentFault fault = plan.getFault();
         if (fault == ExperimentFault.EXPERIMENT_FAULT_UNSPECIFIED || fault == ExperimentFault.UNRECOGNIZED) {

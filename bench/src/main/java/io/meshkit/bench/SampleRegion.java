@@ -125,7 +125,7 @@ enum SampleRegion {
         return peer.build();
     }
 
-    /** An upgrade under way: most peers have the new version, some the one before it, a few an old one. */
+    /** An upgrade in progress: most peers have the new version, some the one before it, a few an old one. */
     private static String meshVersion(int number) {
         return switch (number % 10) {
             case 7, 8 -> "2.8.0";

@@ -33,7 +33,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of roles, bindings and tokens: who may do what. */
+/** The RPCs for roles, bindings and tokens, which control access. */
 public class AccessApi {
     private final MeshKitClient client;
 
@@ -46,7 +46,7 @@ public class AccessApi {
         this.client = client;
     }
 
-    /** A role of one's own; the built-in ones are no records. */
+    /** Returns a custom role. Built-in roles are not stored as records. */
     public Role role(String name) {
         return Answer.of(roleAsync(name));
     }
@@ -113,7 +113,7 @@ public class AccessApi {
         return client.callAsync(AccessServiceGrpc.getGrantAccessMethod(), request);
     }
 
-    /** Takes the binding away: whatever is applied after the answer's revision is decided without it. */
+    /** Deletes the binding. It does not apply to anything after the response's revision. */
     public BindingMutationResponse revoke(RevokeAccessRequest request) {
         return Answer.of(revokeAsync(request));
     }
@@ -122,7 +122,7 @@ public class AccessApi {
         return client.callAsync(AccessServiceGrpc.getRevokeAccessMethod(), request);
     }
 
-    /** Never with its secret. */
+    /** Returns the token without its secret. */
     public AccessToken token(String id) {
         return Answer.of(tokenAsync(id));
     }
@@ -181,7 +181,7 @@ public class AccessApi {
                         .build());
     }
 
-    /** Whether a verb would be allowed, and by which bindings or why not; changes nothing. */
+    /** Checks whether an RPC would be allowed, and by which bindings or why not. Changes nothing. */
     public CanIResponse canI(CanIRequest request) {
         return Answer.of(canIAsync(request));
     }

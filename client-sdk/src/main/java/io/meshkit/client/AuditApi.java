@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Who changed what, when and why. */
+/** The audit history: who changed what, when and why. */
 public class AuditApi {
     private final MeshKitClient client;
 

@@ -8,8 +8,8 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * The hash chain of the audit history, computed where no node can have a say in it: of each entry SHA-256 over the
- * hash of the one before, and then the entry's bytes without its hash, maps in order of their keys.
+ * Computes the hash chain of the audit history on the client, without trusting any node. An entry's hash is SHA-256
+ * over the previous entry's hash followed by the entry's bytes without its own hash, with maps in key order.
  *
  * <p>It needs the whole entry: one that has passed through a client of an older version, or through JSON, may have
  * lost fields. Thread: any number.
@@ -34,7 +34,7 @@ public final class AuditChain {
         return ByteString.copyFrom(digest.digest());
     }
 
-    /** Whether the entry is what its hash says, after the entry of that hash. */
+    /** Whether the entry's hash is correct, given the hash of the previous entry. */
     public static boolean follows(ByteString previous, AuditEntry entry) {
         return hash(previous, entry).equals(entry.getHash());
     }

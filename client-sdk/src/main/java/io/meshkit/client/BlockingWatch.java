@@ -65,11 +65,11 @@ public final class BlockingWatch implements AutoCloseable {
     }
 
     /**
-     * The next signal.
+     * Waits for the next signal.
      *
-     * @param timeout how long to wait for it
-     * @return null if the time was over first, or if the watch has ended: see {@link #hasEnded}
-     * @throws RegistryException why the watch has ended, again with every further call
+     * @param timeout how long to wait
+     * @return null on timeout, or if the watch has ended: see {@link #hasEnded}
+     * @throws RegistryException if the watch has failed; every further call throws it again
      */
     public @Nullable WatchSignal next(Duration timeout) throws InterruptedException {
         long deadline = System.nanoTime() + timeout.toNanos();
@@ -92,12 +92,12 @@ public final class BlockingWatch implements AutoCloseable {
         }
     }
 
-    /** True when nothing comes any more. */
+    /** True when no more signals will arrive. */
     public boolean hasEnded() {
         return end.get() != null;
     }
 
-    /** The watch beneath. */
+    /** The underlying watch. */
     public Watch watch() {
         return watch;
     }

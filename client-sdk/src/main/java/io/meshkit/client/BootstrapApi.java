@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of bootstrap: tokens that workloads turn into certificates, by a {@link Joiner}. */
+/** The RPCs for bootstrap: join tokens, which workloads exchange for certificates with a {@link Joiner}. */
 public class BootstrapApi {
     private final MeshKitClient client;
 
@@ -79,7 +79,7 @@ public class BootstrapApi {
                 .recordsAsync(JoinToken.class);
     }
 
-    /** Nobody can join with the token any more; certificates that were made with it stay good. */
+    /** Revokes the join token. Certificates that were issued with it stay valid. */
     public JoinTokenMutationResponse revokeToken(String id, MutationOptions options) {
         return Answer.of(revokeTokenAsync(id, options));
     }
@@ -94,8 +94,8 @@ public class BootstrapApi {
     }
 
     /**
-     * Revokes all join tokens of a batch under one revision; a batch without tokens is no error. Certificates that were
-     * made with them hold until they expire, and are not renewed.
+     * Revokes all join tokens of a batch under one revision; a batch without tokens is not an error. Certificates that
+     * were issued with them stay valid until they expire, and are not renewed.
      */
     public RevokeJoinTokenBatchResponse revokeTokens(String batchId, MutationOptions options) {
         return Answer.of(revokeTokensAsync(batchId, options));
@@ -133,7 +133,7 @@ public class BootstrapApi {
     }
 
     /**
-     * Ends one certificate at once, on every node.
+     * Revokes one certificate immediately, on every node.
      *
      * @param serial as {@link WorkloadCertificate} has it
      */
@@ -146,7 +146,7 @@ public class BootstrapApi {
         return revoke(RevokeCertificatesRequest.newBuilder().setSerial(serial), options);
     }
 
-    /** Ends all certificates that the SPIFFE id has now; those that it gets later are good. */
+    /** Revokes all current certificates of the SPIFFE id. Certificates that it gets later are valid. */
     public RevokeCertificatesResponse revokeCertificatesOf(String spiffeId, MutationOptions options) {
         return Answer.of(revokeCertificatesOfAsync(spiffeId, options));
     }
@@ -156,7 +156,7 @@ public class BootstrapApi {
         return revoke(RevokeCertificatesRequest.newBuilder().setSpiffeId(spiffeId), options);
     }
 
-    /** Ends all certificates that were made with the join tokens of a batch, and the tokens with them. */
+    /** Revokes the join tokens of a batch and all certificates that were issued with them. */
     public RevokeCertificatesResponse revokeCertificatesOfBatch(String batchId, MutationOptions options) {
         return Answer.of(revokeCertificatesOfBatchAsync(batchId, options));
     }

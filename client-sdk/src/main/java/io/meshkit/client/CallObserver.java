@@ -2,9 +2,9 @@ package io.meshkit.client;
 
 import io.grpc.Metadata;
 
-/** Is told how one call goes on; the same holds as for {@link ClientObserver}. */
+/** Receives the events of one call. The rules of {@link ClientObserver} apply here too. */
 public interface CallObserver {
-    /** Wants to know nothing. */
+    /** Ignores all events. */
     CallObserver NONE = new CallObserver() {};
 
     /**
@@ -14,7 +14,10 @@ public interface CallObserver {
      */
     default void attempt(Endpoint node, TransportKind transport, Metadata headers) {}
 
-    /** The last event, unless {@link #cancelled} is: an answer or a failure, before the caller knows. */
+    /**
+     * The call has succeeded or failed; invoked before the caller sees the result. This or {@link #cancelled} is the
+     * last event.
+     */
     default void ended(CallReport report) {}
 
     /** The last event of a call that its caller has cancelled. */

@@ -5,12 +5,12 @@ import io.meshkit.v1.ErrorDetail;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call that has ended, for those who watch a client's calls.
+ * The outcome of one finished call, for call listeners and observers.
  *
- * @param method   bare name of the verb, for example GetPeer
- * @param info     how the answer or the last error came; null if no node was asked
- * @param response the answer, or null if the call failed
- * @param error    why it failed, or null
+ * @param method bare name of the RPC, for example GetPeer
+ * @param info how the response or the last error arrived; null if no node was called
+ * @param response the response, or null if the call failed
+ * @param error why it failed, or null
  */
 public record CallReport(
         String method,

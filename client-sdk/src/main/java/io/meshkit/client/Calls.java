@@ -222,7 +222,7 @@ final class Calls implements CallContext {
 
     @Override
     public void ended(CallReport report) {
-        listeners.forEach(listener -> Callbacks.tell("a call listener", () -> listener.accept(report)));
+        listeners.forEach(listener -> Callbacks.invoke("a call listener", () -> listener.accept(report)));
     }
 
     @Override

@@ -14,19 +14,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.DoubleSupplier;
 
 /**
- * Keeps the certificate of a directory good for as long as it is open: renews it between 60 % and 73 % of its life, at
- * random, so that workloads that joined together renew one by one. What fails is tried again, more often the nearer the
- * end. It ends by itself when the registry refuses to renew: then only another join helps.
+ * Keeps the certificate in a directory valid until it is closed. It renews at a random point between 60 % and 73 % of
+ * the certificate's lifetime, so that workloads that joined together do not renew together. A failed renewal is
+ * retried, more often as expiry approaches. The keeper stops when the registry refuses to renew; the workload must then
+ * join again.
  *
- * <p>Clients that use the directory show the new certificate on connections that begin after that; tell each by
- * {@link MeshKitClient#reconnect} in {@link Listener#renewed}, before the old one expires. Thread-safe.
+ * <p>Clients that use the directory present the new certificate on new connections only. Call
+ * {@link MeshKitClient#reconnect} on each of them in {@link Listener#renewed}, before the old certificate expires.
+ * Thread-safe.
  */
 public final class CertificateKeeper implements AutoCloseable {
     static final double RENEW_FROM = 0.60;
     static final double RENEW_SPREAD = 0.13;
     static final Duration PAUSE_MIN = Duration.ofSeconds(1);
     static final Duration PAUSE_MAX = Duration.ofMinutes(1);
-    /** Clocks are set: it looks again after that, however far the time is. */
+    /** The longest wait before the time is checked again, because the clock may be adjusted. */
     static final Duration LOOK = Duration.ofHours(1);
 
     private static final int TRIES_IN_THE_REST = 20;
@@ -39,12 +41,16 @@ public final class CertificateKeeper implements AutoCloseable {
     private final AutoCloseable thread;
     private Instant due;
 
-    /** Is told what becomes of the certificate, one call at a time; must not throw. */
+    /** Is notified of renewals and failures, one call at a time; must not throw. */
     public interface Listener {
-        /** The files hold the new one. */
+        /** The certificate was renewed, and the files contain the new one. */
         default void renewed(JoinedIdentity identity) {}
 
-        /** It was not renewed. @param last it is not tried again */
+        /**
+         * The renewal failed.
+         *
+         * @param last true if it will not be retried
+         */
         default void failed(RegistryException why, boolean last) {}
     }
 
@@ -80,7 +86,7 @@ public final class CertificateKeeper implements AutoCloseable {
     }
 
     /**
-     * Begins.
+     * Starts renewing the certificate.
      *
      * @param directory as {@link JoinedIdentity#writeTo} makes it
      * @throws RegistryException INVALID_REQUEST if it holds no certificate
@@ -164,7 +170,7 @@ public final class CertificateKeeper implements AutoCloseable {
         return pause.compareTo(PAUSE_MIN) > 0 ? pause : PAUSE_MIN;
     }
 
-    /** Renews no more; what is under way may end. */
+    /** Stops renewing. A renewal in progress may still complete. */
     @Override
     public void close() {
         try {

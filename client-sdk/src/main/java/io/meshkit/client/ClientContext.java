@@ -55,7 +55,7 @@ public record ClientContext(
         endpoints = List.copyOf(endpoints);
     }
 
-    /** With the transport that suits most. */
+    /** Creates a context with the default transport. */
     public ClientContext(
             String name,
             String clusterId,
@@ -200,9 +200,10 @@ public record ClientContext(
     }
 
     /**
-     * Which of two credentials counts, if a certificate and a token are named that need not be the same person's: a copy of
-     * an administrator's file with another token in it is an administrator's still. Empty: there is no doubt, as with the
-     * file that {@code quorum up} has made, whose certificate and token are one principal's.
+     * Returns a warning that says which credential is used, if the context names a certificate and a token that may
+     * belong to different principals. For example, a copy of an administrator's file with another token still
+     * authenticates as the administrator. Empty if there is no ambiguity, as with the file that {@code quorum up}
+     * writes, whose certificate and token belong to one principal.
      */
     public Optional<String> ambiguity() {
         if (certificate == null || key == null || tokenFile == null || isAsMade(certificate, tokenFile)) {

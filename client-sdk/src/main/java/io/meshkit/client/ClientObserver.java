@@ -3,15 +3,16 @@ package io.meshkit.client;
 import io.grpc.MethodDescriptor;
 
 /**
- * Is told what a client does, for metrics and traces: {@link MeshKitClientBuilder#observer}. Thread: any, also those that
- * bring answers, so that it must be quick and never block. What it throws is logged.
+ * Receives a client's events, for metrics and traces; see {@link MeshKitClientBuilder#observer}. It is called on any
+ * thread, including those that deliver responses, so it must be quick and never block. Exceptions that it throws are
+ * logged.
  */
 public interface ClientObserver {
     /**
-     * A call begins; on the thread of its caller.
+     * A call starts. Invoked on the caller's thread.
      *
-     * @param own the client makes it for itself: to keep leases, or to learn who leads
-     * @return is told how it goes on
+     * @param own true if the client makes the call for itself, to keep leases alive or to find the leader
+     * @return the observer for the further events of this call
      */
     default CallObserver callStarted(MethodDescriptor<?, ?> method, boolean own) {
         return CallObserver.NONE;
@@ -20,14 +21,14 @@ public interface ClientObserver {
     /**
      * A watch begins; it connects by itself.
      *
-     * @param method bare name of the verb, for example WatchPeers
+     * @param method bare name of the RPC, for example WatchPeers
      */
     default void watchStarted(String method) {}
 
     /**
-     * A node has taken the watch.
+     * A node has accepted the watch.
      *
-     * @param again it had a connection before, and goes on
+     * @param again true if the watch was connected before and is resuming
      */
     default void watchConnected(String method, boolean again) {}
 
@@ -37,22 +38,22 @@ public interface ClientObserver {
     default void leaseHeld(long id) {}
 
     /**
-     * It no longer does.
+     * The client no longer keeps the lease alive.
      *
-     * @param lost the lease has ended, or may have; else whoever held it has let it go
+     * @param lost true if the lease has expired or was revoked, or may have expired; false if its holder released it
      */
     default void leaseEnded(long id, boolean lost) {}
 
-    /** This process has got a shard of the namespace: {@link MeshKitClient#own}. */
+    /** This process has acquired a shard of the namespace; see {@link MeshKitClient#own}. */
     default void shardHeld(String namespace) {}
 
     /**
-     * It has it no longer.
+     * This process no longer holds the shard.
      *
-     * @param lost its lease has ended, or may have; else it was handed over
+     * @param lost true if its lease has ended, or may have; false if the shard was handed over
      */
     default void shardEnded(String namespace, boolean lost) {}
 
-    /** A node has gone from its preferred transport to a lesser one. */
+    /** The client has fallen back from its preferred transport to another one for a node. */
     default void downgraded(DowngradeEvent event) {}
 }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of the mesh's clusters. */
+/** The RPCs for the mesh's clusters. */
 public class ClustersApi {
     private final MeshKitClient client;
 

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of config documents. */
+/** The RPCs for config documents. */
 public class ConfigApi {
     private final MeshKitClient client;
 

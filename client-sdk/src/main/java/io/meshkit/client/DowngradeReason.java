@@ -6,15 +6,15 @@ public enum DowngradeReason {
     QUIC_BLOCKED("quic_blocked"),
     /** The host says that nobody listens on the UDP port. */
     REFUSED("refused"),
-    /** A connection that stood has fallen silent, or its handshake did not end in time. */
+    /** An established connection has gone silent, or the handshake did not complete in time. */
     TIMEOUT("timeout"),
     /** The server speaks QUIC, but no HTTP/3. */
     ALPN("alpn"),
-    /** The TLS handshake failed over QUIC, and it has to be seen whether it does over TCP. */
+    /** The TLS handshake failed over QUIC; it may still succeed over TCP. */
     TLS("tls"),
     /** Configuration rules HTTP/3 out: no HTTPS port is known of the node. */
     POLICY("policy"),
-    /** This machine cannot: the native QUIC library does not load. */
+    /** The native QUIC library does not load on this machine. */
     UNAVAILABLE("unavailable"),
     /** Anything else, for example no route; the event's detail says what. */
     FAILED("failed");

@@ -33,12 +33,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A cache of the registry's records, kept up by a watch. Reads are local: they neither wait nor fail, and show one
+ * A local cache of the registry's records, kept up to date by a watch. Reads neither wait nor fail, and show one
  * revision of the registry. Thread-safe.
  *
- * <p>While the quorum is away the cache holds what it held, and {@link #isStale} says so. A resync never empties it:
- * the fresh state is compared with what is held, and handlers are told the difference. It holds at most
- * {@link InformerBuilder#recordsMax} records; if more match, it ends with LIMIT_EXCEEDED and holds what it held.
+ * <p>While the quorum is unreachable the cache keeps its contents, and {@link #isStale} reports it. A resync never
+ * empties the cache: the fresh state is compared with the cached one, and handlers are notified of the differences. The
+ * cache holds at most {@link InformerBuilder#recordsMax} records. If more match, the informer stops with LIMIT_EXCEEDED
+ * and keeps its contents.
  */
 public final class Informer<T extends Message> implements AutoCloseable {
     private final InformerCache<T> cache;
@@ -113,12 +114,12 @@ public final class Informer<T extends Message> implements AutoCloseable {
                 request.toBuilder().clearKinds().addKinds(type.kind()).build());
     }
 
-    /** The record of that name, if it is held. */
+    /** Returns the cached record with that name, if any. */
     public Optional<T> get(String name) {
         return cache.get(name);
     }
 
-    /** All, in order of name, of one revision. */
+    /** Returns all cached records, in order of name, at one revision. */
     public List<T> list() {
         return cache.list();
     }
@@ -146,12 +147,12 @@ public final class Informer<T extends Message> implements AutoCloseable {
         return cache.revision();
     }
 
-    /** Grows with each change of what is held. A revision may come again in another region. */
+    /** Increases with each change of the cache. A revision, in contrast, may repeat in another region. */
     long version() {
         return cache.version();
     }
 
-    /** The cache has been complete once; before that it is empty. */
+    /** Whether the cache has been complete at least once; before that it is empty. */
     public boolean hasSynced() {
         return cache.isSynced();
     }
@@ -159,8 +160,8 @@ public final class Informer<T extends Message> implements AutoCloseable {
     /**
      * Waits until the cache is complete.
      *
-     * @return false if the time was over first, or the informer was closed
-     * @throws RegistryException why it never will be
+     * @return false on timeout, or if the informer was closed
+     * @throws RegistryException if the informer has failed and will never sync
      */
     public boolean awaitSynced(Duration timeout) throws InterruptedException {
         boolean reached = syncedOrEnded.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
@@ -171,17 +172,20 @@ public final class Informer<T extends Message> implements AutoCloseable {
         return reached && hasSynced();
     }
 
-    /** Since the registry last said anything, a bookmark included: how old what is held may be. */
+    /** The time since the last message from the registry, including bookmarks: how old the cache may be. */
     public Duration age() {
         return Duration.ofNanos(nanoTime.getAsLong() - lastSignNanos);
     }
 
-    /** It is not complete yet, has ended, or the registry has been silent for too long: what is held may be old. */
+    /**
+     * Whether the cache may be out of date: it is not complete yet, the informer has stopped, or the registry has been
+     * silent for too long.
+     */
     public boolean isStale() {
         return ended || !hasSynced() || age().compareTo(staleAfter) > 0;
     }
 
-    /** Why the informer has ended by itself. */
+    /** The failure that stopped the informer, if any. */
     public Optional<RegistryException> failure() {
         return Optional.ofNullable(failure);
     }
@@ -191,7 +195,7 @@ public final class Informer<T extends Message> implements AutoCloseable {
         return watch.awaitClosed(timeout);
     }
 
-    /** Ends it at once; what is held can still be read. */
+    /** Stops the informer immediately. The cache can still be read. */
     @Override
     public void close() {
         watch.close();
@@ -208,7 +212,7 @@ public final class Informer<T extends Message> implements AutoCloseable {
             }
             lastSignNanos = nanoTime.getAsLong();
             for (Delta<T> delta : deltas) {
-                eachHandler(handler -> tell(handler, delta));
+                eachHandler(handler -> notifyHandler(handler, delta));
             }
             if (message.hasSynced()) {
                 syncedOrEnded.countDown();
@@ -217,10 +221,10 @@ public final class Informer<T extends Message> implements AutoCloseable {
         }
 
         private void eachHandler(Consumer<InformerHandler<? super T>> event) {
-            handlers.forEach(handler -> Callbacks.tell("an informer's handler", () -> event.accept(handler)));
+            handlers.forEach(handler -> Callbacks.invoke("an informer's handler", () -> event.accept(handler)));
         }
 
-        private void tell(InformerHandler<? super T> handler, Delta<T> delta) {
+        private void notifyHandler(InformerHandler<? super T> handler, Delta<T> delta) {
             T before = delta.before();
             T after = delta.after();
             if (before == null && after != null) {

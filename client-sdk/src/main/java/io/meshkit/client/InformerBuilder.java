@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
-/** Collects what an {@link Informer} needs to know. Not thread-safe. */
+/** Builds an {@link Informer}. Not thread-safe. */
 public final class InformerBuilder<T extends Message> {
     /** Default of {@link #recordsMax}: as many as the registry holds peers. */
     public static final int RECORDS_MAX_DEFAULT = 100_000;
@@ -59,7 +59,7 @@ public final class InformerBuilder<T extends Message> {
         return this;
     }
 
-    /** Adds a handler, which is told of everything from the first record on. */
+    /** Adds a handler, which receives every event from the first record on. */
     public InformerBuilder<T> handler(InformerHandler<? super T> handler) {
         handlers.add(handler);
         return this;
@@ -77,13 +77,16 @@ public final class InformerBuilder<T extends Message> {
         return this;
     }
 
-    /** After how long a silence it counts as stale. Default 30 s; the registry says something every 10 s. */
+    /**
+     * Sets how long the registry may be silent before the cache counts as stale. Default 30 s; the registry sends a
+     * message every 10 s.
+     */
     public InformerBuilder<T> staleAfter(Duration staleAfter) {
         this.staleAfter = staleAfter;
         return this;
     }
 
-    /** Of the watch beneath; resyncs are always on. */
+    /** Sets the settings of the underlying watch; resyncs are always on. */
     public InformerBuilder<T> settings(WatchSettings settings) {
         this.settings = settings.withResync(true);
         return this;

@@ -5,9 +5,9 @@ import io.meshkit.api.RegistryException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told how an informer's cache changes, one call at a time, in order, after the cache shows it. The calls add up:
- * from an empty map they lead to what the cache holds. Must not call {@link Informer#awaitSynced}. What it throws is
- * logged, and the informer goes on, also with its other handlers.
+ * Is notified of changes to an informer's cache, one call at a time, in order, after the cache shows them. Applying the
+ * calls to an empty map yields the contents of the cache. Must not call {@link Informer#awaitSynced}. Exceptions that
+ * it throws are logged; the informer and its other handlers continue.
  */
 public interface InformerHandler<T extends Message> {
     default void added(String name, T record) {}

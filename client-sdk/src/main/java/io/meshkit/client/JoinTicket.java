@@ -6,7 +6,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The text of a join token, taken apart. Immutable.
+ * A parsed join token. Immutable.
  *
  * @param id           {@code j-…}, as the registry lists it
  * @param bearer       what is sent to the registry: a secret
@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 public record JoinTicket(String id, String bearer, String anchorSha256) {
     private static final Pattern TEXT = Pattern.compile("(mkj_([0-9a-f]{16})_[A-Za-z0-9_-]{43})_([0-9a-f]{64})");
 
-    /** @throws RegistryException INVALID_REQUEST if it is no such text, without repeating it */
+    /** @throws RegistryException INVALID_REQUEST if the text is not a join token; the error does not quote it */
     public static JoinTicket parse(String text) {
         Matcher matcher = TEXT.matcher(text.strip());
         if (!matcher.matches()) {
@@ -27,7 +27,7 @@ public record JoinTicket(String id, String bearer, String anchorSha256) {
         return new JoinTicket("j-" + matcher.group(2), matcher.group(1), matcher.group(3));
     }
 
-    /** Never the secret. */
+    /** Omits the secret. */
     @Override
     public String toString() {
         return id;

@@ -23,11 +23,11 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns a join token into an identity. The private key is made here and goes nowhere.
+ * Exchanges a join token for an identity. The private key is generated locally and never sent.
  *
- * <p>Nothing secret is sent before the server has been checked: its certificate must lead to one of those whose hash the
- * token carries. Servers are asked in turn, until one can answer; all are asked for the same, so that the token is used
- * once. Blocks its caller. Thread-safe.
+ * <p>No secret is sent before the server has been verified: its certificate must chain to one of the certificates whose
+ * hash the token carries. Servers are tried in turn until one answers. All get the same request, so that the token is
+ * used only once. Blocks its caller. Thread-safe.
  */
 public final class Joiner {
     /** The settings that one node may have and another not. */
@@ -57,18 +57,18 @@ public final class Joiner {
     }
 
     /**
-     * @throws RegistryException UNAUTHENTICATED if the token does not hold or a server is not of the token's quorum,
-     *     and whatever else the registry says
+     * @throws RegistryException UNAUTHENTICATED if the token is not valid or a server does not belong to the token's
+     *     quorum, or any other error that the registry returns
      */
     public JoinedIdentity join(JoinTicket ticket, Wish wish) {
         return join(ticket, wish, JoinAttempt.fresh());
     }
 
     /**
-     * As the other, for whoever keeps what it asks with: the same attempt has the same outcome, as long as the registry
-     * remembers it.
+     * Joins with an attempt that the caller has stored. The same attempt has the same outcome for as long as the
+     * registry remembers it.
      *
-     * @param attempt of this ticket and wish and no other
+     * @param attempt must be used with this ticket and wish only
      */
     public JoinedIdentity join(JoinTicket ticket, Wish wish, JoinAttempt attempt) {
         RegistryException last = null;
@@ -91,7 +91,7 @@ public final class Joiner {
         throw last == null ? new IllegalStateException("no server") : last;
     }
 
-    /** Whether another server, or the same one later, may answer otherwise. */
+    /** Whether another server, or the same one later, may give a different answer. */
     public static boolean mayBeOtherElsewhere(RegistryException e) {
         return ISSUERS.contains(e.detail().getField())
                 || switch (e.code()) {

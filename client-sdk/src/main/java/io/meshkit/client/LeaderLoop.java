@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Campaigns for a scope, leads, and campaigns again, until it is closed. While it leads it runs its work, on a thread of
- * its own; when the leadership ends, or may soon have ended, it interrupts the work.
+ * Campaigns for a scope, leads, and campaigns again, until it is closed. While it leads, it runs its work on a separate
+ * thread. When the leadership ends, or is about to, it interrupts the work.
  *
- * <p>The work is told in time: a third of the TTL before the lease can end by this process's own clock. What a paused or
- * slow process still sends after that the registry refuses, if it is sent with {@link Term#guarded}. The loop campaigns
- * again only when the work has returned, so that one process never does it twice at a time. Thread-safe.
+ * <p>The work is interrupted a third of the TTL before the lease can expire by this process's own clock. The registry
+ * rejects what a paused or slow process sends after that, provided it is sent with {@link Term#guarded}. The loop
+ * campaigns again only after the work has returned, so one process never runs the work twice at a time. Thread-safe.
  */
 public final class LeaderLoop implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLoop.class);
@@ -77,7 +77,7 @@ public final class LeaderLoop implements AutoCloseable {
             this.handle = handle;
         }
 
-        /** Whether there is time to act as the leader. Once false, it stays so. */
+        /** Whether enough of the lease remains to act as the leader. Once false, it stays false. */
         public boolean isLeading() {
             synchronized (LeaderLoop.this) {
                 return !over && handle.isLeader();
@@ -189,8 +189,8 @@ public final class LeaderLoop implements AutoCloseable {
     }
 
     /**
-     * Interrupts the work, and gives up the leadership when it has returned. Waits a second for it at most: whoever closes the
-     * client next would else leave the leadership to run out. Never fails.
+     * Interrupts the work, and resigns when it has returned. Waits up to a second for this, because closing the client
+     * right afterwards would otherwise leave the leadership to expire. Never fails.
      */
     @Override
     public void close() {

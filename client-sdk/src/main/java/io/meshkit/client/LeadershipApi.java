@@ -33,7 +33,7 @@ public class LeadershipApi {
         this.scope = scope;
     }
 
-    /** As it is now. */
+    /** Returns the current leadership record. */
     public Leadership get() {
         return Answer.of(getAsync());
     }

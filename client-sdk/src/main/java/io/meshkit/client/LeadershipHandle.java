@@ -54,7 +54,7 @@ public final class LeadershipHandle implements AutoCloseable {
         return handle;
     }
 
-    /** So that it learns of its election when that happens, and not with its next keep-alive, which tells too. */
+    /** So that it learns of its election when that happens, and not with its next keep-alive, which reports it too. */
     private void watchScope() {
         Watch watch = scope.watch(message -> {
             message.getState().getRecordsList().forEach(record -> seen(record.getLeadership()));

@@ -18,12 +18,15 @@ public final class LeaseHandle implements AutoCloseable {
         return kept.id;
     }
 
-    /** Whether it is certainly alive: the TTL since the last acknowledged keep-alive was sent is not over. */
+    /**
+     * Whether the lease is certainly alive: less than the TTL has passed since the last acknowledged keep-alive was
+     * sent.
+     */
     public boolean isGood() {
         return !remaining().isZero();
     }
 
-    /** As {@link #isGood}, and so much longer; takes no lock. */
+    /** As {@link #isGood}, but the lease must stay alive for this much longer. Takes no lock. */
     boolean isGoodFor(long nanos) {
         return keeper.isGoodFor(kept, nanos);
     }
@@ -38,7 +41,7 @@ public final class LeaseHandle implements AutoCloseable {
         return keeper.remaining(kept);
     }
 
-    /** Stops keeping it alive; it then ends by itself. To end it at once, leave or resign. */
+    /** Stops keeping the lease alive, so that it expires. To end it immediately, leave or resign. */
     @Override
     public void close() {
         keeper.release(kept);

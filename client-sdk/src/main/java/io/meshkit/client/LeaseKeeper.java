@@ -101,7 +101,7 @@ final class LeaseKeeper {
         return new LeaseHandle(this, kept);
     }
 
-    /** Its holder has let it go. */
+    /** Its holder has released it. */
     void release(Kept kept) {
         if (drop(kept)) {
             observer.leaseEnded(kept.id, false);
@@ -139,7 +139,7 @@ final class LeaseKeeper {
         return !kept.over && kept.goodUntilNanos - nanoTime.getAsLong() > nanos;
     }
 
-    /** Sends what is due, and tells of what was lost. To be called every 50 ms or so. */
+    /** Sends what is due, and reports lost leases. To be called every 50 ms or so. */
     void tick() {
         long now = nanoTime.getAsLong();
         List<Kept> lost = new ArrayList<>();
@@ -157,7 +157,7 @@ final class LeaseKeeper {
             lost.forEach(this::drop);
             if (any) {
                 for (Kept kept : leases.values()) {
-                    // Who is due within a tenth of its TTL goes along.
+                    // A lease that is due within a tenth of its TTL goes along.
                     if (isDue(kept, now, kept.ttlNanos / 10) && due.size() < BATCH_MAX) {
                         kept.asking = true;
                         due.add(kept);

@@ -3,18 +3,18 @@ package io.meshkit.client;
 import io.meshkit.v1.LeaseStatus;
 
 /**
- * Hears of a lease that the client keeps alive, one call at a time, in order. It may block, and call the client: no lease
- * waits for it. What it throws is logged.
+ * Receives the events of a lease that the client keeps alive, one call at a time, in order. It may block and call the
+ * client without delaying any keep-alive. Exceptions that it throws are logged.
  */
 public interface LeaseListener {
-    /** It was extended; the status tells, of a candidate, whether it has been elected. */
+    /** The lease was extended. For a candidate, the status shows whether it has been elected. */
     default void kept(LeaseStatus status) {}
 
     /**
-     * It has ended, or it was not extended in time and may have: whoever holds it must act as if it had. Told once;
-     * nothing is kept alive any more.
+     * The lease has ended, or was not extended in time and may have expired; its holder must act as if it had. Called
+     * once; the lease is no longer kept alive.
      *
-     * @param reason for people
+     * @param reason a human-readable explanation
      */
     void lost(String reason);
 }

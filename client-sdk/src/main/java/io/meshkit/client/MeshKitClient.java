@@ -30,11 +30,11 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * A client of one quorum, and of the regions that it replicates with. Thread-safe; make one and share it.
+ * A client of one quorum, and of the regions that it replicates with. Thread-safe; create one and share it.
  *
- * <p>{@link #call} reaches any verb of the contract, also one that this version has no façade for. It retries within
- * the deadline what may be repeated, with the same request id, on whichever node
- * answers. Failures are {@link RegistryException}s whose detail says whether the mutation was applied.
+ * <p>{@link #call} can invoke any RPC of the API, including one that this version has no façade for. Calls that are
+ * safe to repeat are retried within the deadline, with the same request id, on any node that answers. Failures are
+ * {@link RegistryException}s whose detail says whether the mutation was applied.
  */
 public class MeshKitClient implements AutoCloseable {
     private static final long KEEPER_MS = 50;
@@ -139,7 +139,7 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     /**
-     * Calls any unary verb with the client's settings and waits for its answer.
+     * Calls any unary RPC with the client's settings and waits for its answer.
      *
      * @throws RegistryException on any failure
      */
@@ -153,16 +153,16 @@ public class MeshKitClient implements AutoCloseable {
         return exchange(method, request, settings).response();
     }
 
-    /** As {@link #call(MethodDescriptor, Message, CallSettings)}, and says how the answer came. */
+    /** As {@link #call(MethodDescriptor, Message, CallSettings)}, and also returns how the response arrived. */
     public <Q extends Message, R extends Message> Reply<R> exchange(
             MethodDescriptor<Q, R> method, Q request, CallSettings settings) {
         return Answer.of(calls.start(method, request, settings, false));
     }
 
     /**
-     * Calls any unary verb; the future fails with a {@link RegistryException}. What is made dependent on it runs on the
-     * {@linkplain MeshKitClientBuilder#callbackExecutor executor for callbacks}, and may block. Cancelling it cancels the
-     * call.
+     * Calls any unary RPC; the future fails with a {@link RegistryException}. Dependent stages run on the
+     * {@linkplain MeshKitClientBuilder#callbackExecutor callback executor}, and may block. Cancelling the future
+     * cancels the call.
      */
     public <Q extends Message, R extends Message> CompletableFuture<R> callAsync(
             MethodDescriptor<Q, R> method, Q request) {
@@ -174,7 +174,7 @@ public class MeshKitClient implements AutoCloseable {
         return ask(method, request, settings, Function.identity(), unclaimed -> {});
     }
 
-    /** As {@link #callAsync}, and says how the answer came. */
+    /** As {@link #callAsync}, and also returns how the response arrived. */
     public <Q extends Message, R extends Message> CompletableFuture<Reply<R>> exchangeAsync(
             MethodDescriptor<Q, R> method, Q request, CallSettings settings) {
         return UserFuture.of(calls.start(method, request, settings, false), Function.identity(), callbacks);
@@ -209,7 +209,7 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     /**
-     * All pages of a list verb, fetched as they are asked for.
+     * All pages of a list RPC, fetched as they are asked for.
      *
      * @param request its page size is kept, its cursor is where the iteration starts
      */
@@ -224,11 +224,11 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     /**
-     * Follows what the request asks for until it is closed: reconnects for ever, to any node, and goes on where it
-     * was. Refused requests and credentials end it with the {@link RegistryException}.
+     * Watches what the request selects until the watch is closed. It reconnects indefinitely, to any node, and resumes
+     * where it was. A rejected request or credential ends it with a {@link RegistryException}.
      *
-     * @param request of a verb of WatchService, for example a WatchPeersRequest
-     * @throws IllegalArgumentException if no verb watches with such a request
+     * @param request the request of a WatchService RPC, for example a WatchPeersRequest
+     * @throws IllegalArgumentException if no watch RPC accepts such a request
      */
     public Watch watch(Message request, WatchListener listener) {
         return watch(request, WatchSettings.DEFAULT.withNode(settings.node()), listener);
@@ -256,7 +256,7 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     /**
-     * Works on a part of the namespace's shards, beside other processes that do the same; returns at once, also while there is
+     * Starts a worker that shares the namespace's shards with other processes. Returns immediately, even while there is
      * no quorum. Close the result before the client.
      */
     public ShardOwner own(String namespace, ShardHandler handler) {
@@ -272,15 +272,18 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     /**
-     * Whom to ask for what belongs to the key: the process that works on its shard, by {@link #router}.
+     * Looks up the process that holds the key's shard, using {@link #router}.
      *
-     * @return empty while nobody does
+     * @return empty while the shard has no holder
      */
     public Optional<ShardRoute> route(String namespace, String key) {
         return router(namespace).route(key);
     }
 
-    /** Knows who works on the namespace's shards: made when it is first asked for, and closed with the client. */
+    /**
+     * Returns the router that finds the holders of the namespace's shards. It is created on first use and closed with
+     * the client.
+     */
     public ShardRouter router(String namespace) {
         if (endpoints.isEmpty()) {
             throw Fake.unanswered("router");
@@ -325,12 +328,12 @@ public class MeshKitClient implements AutoCloseable {
         return endpoints;
     }
 
-    /** Which of the endpoints is believed to lead; belief may lag. */
+    /** The endpoint that the client believes to be the leader; this may be out of date. */
     public Optional<String> leader() {
         return Optional.ofNullable(calls.regions().home().leader()).map(NodeChannel::node);
     }
 
-    /** How the calls so far have travelled. */
+    /** Statistics on the transports that calls have used so far. */
     public TransportStats transportStats() {
         return new TransportStats(
                 transport,
@@ -376,7 +379,7 @@ public class MeshKitClient implements AutoCloseable {
         return new AccessApi(this);
     }
 
-    /** What is asked of mutations beyond rights, and the approvals for them. */
+    /** Policies, which put conditions on mutations beyond access rights, and their approvals. */
     public PoliciesApi policies() {
         return new PoliciesApi(this);
     }
@@ -411,7 +414,7 @@ public class MeshKitClient implements AutoCloseable {
     /** Its ticks begin with its first use: most clients hold no lease. */
     LeaseKeeper keeper() {
         if (keeping.compareAndSet(false, true)) {
-            calls.every(KEEPER_MS, () -> Callbacks.tell("the lease keep-alive task", keeper::tick));
+            calls.every(KEEPER_MS, () -> Callbacks.invoke("the lease keep-alive task", keeper::tick));
         }
         return keeper;
     }
@@ -431,15 +434,15 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     /**
-     * Has calls from now on use new connections, which show the TLS files as they are then: after a certificate was
-     * renewed, before the old one expires. Calls and watches that are under way stay where they are; a watch goes on by
-     * a new connection when its old one ends.
+     * Makes further calls use new connections, which read the TLS files again. Call it after a certificate was renewed,
+     * before the old one expires. Calls and watches in flight stay on their connections; a watch resumes on a new
+     * connection when its old one ends.
      */
     public void reconnect() {
         calls.regions().nodes().forEach(NodeChannel::reconnect);
     }
 
-    /** Ends the calls under way: their futures fail. Watches are closed. Shards that are still owned are lost. */
+    /** Fails the futures of calls in flight and closes all watches. Shards that are still owned are lost. */
     @Override
     public void close() {
         ownership.close();

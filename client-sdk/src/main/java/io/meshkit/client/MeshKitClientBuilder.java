@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Collects what a client needs to know. Not thread-safe. */
+/** Builds a {@link MeshKitClient}. Not thread-safe. */
 public final class MeshKitClientBuilder {
     private final List<Endpoint> endpoints = new ArrayList<>();
     private @Nullable Path ca;
@@ -86,8 +86,8 @@ public final class MeshKitClientBuilder {
     }
 
     /**
-     * Whether unary calls to a node travel together in one stream, where the node can: invisible but for the speed.
-     * Default: true. The first call to a node, and what is large or streams, always goes by itself.
+     * Sets whether unary calls to a node are multiplexed on one stream, if the node supports it. This affects only
+     * speed. Default: true. The first call to a node, large calls and streaming calls always use their own stream.
      */
     public MeshKitClientBuilder sessions(boolean sessions) {
         this.sessions = sessions;
@@ -103,28 +103,32 @@ public final class MeshKitClientBuilder {
         return this;
     }
 
-    /** Is told of each downgrade. Thread: any; must neither block nor throw. */
+    /** Adds a listener that is notified of each downgrade. Thread: any; must neither block nor throw. */
     public MeshKitClientBuilder onDowngrade(Consumer<DowngradeEvent> listener) {
         downgradeListeners.add(listener);
         return this;
     }
 
-    /** Is told of each call that has ended, before its caller is. Thread: any; must neither block nor throw. */
+    /**
+     * Adds a listener that is notified of each finished call, before the caller is. Thread: any; must neither block nor
+     * throw.
+     */
     public MeshKitClientBuilder onCall(Consumer<CallReport> listener) {
         callListeners.add(listener);
         return this;
     }
 
-    /** Adds one who is told what the client does, for metrics or traces. */
+    /** Adds an observer of the client's events, for metrics or traces. */
     public MeshKitClientBuilder observer(ClientObserver observer) {
         observers.add(observer);
         return this;
     }
 
     /**
-     * Runs what depends on the futures of calls, and listeners to leases and leaderships. Default: threads of the client's,
-     * as many as block. With {@code Runnable::run} they run where answers arrive, which saves a change of thread for code
-     * that certainly never blocks; all else of the client waits for it.
+     * Sets the executor for stages that depend on the futures of calls, and for lease and leadership listeners.
+     * Default: the client's own threads, one for each callback that blocks. With {@code Runnable::run}, callbacks run
+     * on the thread that receives the response. That saves a thread switch for code that never blocks, but the rest of
+     * the client waits for it.
      */
     public MeshKitClientBuilder callbackExecutor(Executor callbackExecutor) {
         this.callbackExecutor = callbackExecutor;

@@ -3,7 +3,7 @@ package io.meshkit.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an answer came by.
+ * The transport and encoding by which a response arrived.
  *
  * @param transport of the attempt that was answered
  * @param encoding  of the messages, for example {@code protobuf}

@@ -4,15 +4,16 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;
 
-/** A shard in the hands of this process, from when it got it until it lets it go or loses it. Thread-safe. */
+/** A shard that this process holds, from when it acquires the shard until it releases or loses it. Thread-safe. */
 public interface OwnedShard {
     String namespace();
 
     String id();
 
     /**
-     * Greater than that of every owner before. Send it along to stores of your own, and have them refuse what comes with a
-     * lesser one than they have seen: a thread can stop between asking {@link #isOwned} and writing.
+     * The owner epoch, which is greater than that of every earlier owner. Send it with writes to your own stores, and
+     * have them reject an epoch lower than one they have seen: a thread can pause between checking {@link #isOwned} and
+     * writing.
      */
     long epoch();
 
@@ -20,8 +21,8 @@ public interface OwnedShard {
     Shard record();
 
     /**
-     * Whether this process may work on the shard. False before anybody else can have it, by this process's own clock, also
-     * after a pause; then it stays so. Costs a look at the clock.
+     * Whether this process may work on the shard. By this process's own clock it becomes false before any other process
+     * can hold the shard, even after a pause, and then stays false. Costs one clock read.
      */
     boolean isOwned();
 

@@ -51,8 +51,8 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
     }
 
     /**
-     * The records of all pages at once; whoever wants them as they come asks for {@link #records}. Cancelling the future
-     * cancels the call under way.
+     * Fetches the records of all pages; use {@link #records} to process them as they arrive. Cancelling the future
+     * cancels the call in flight.
      */
     public <E extends Message> CompletableFuture<List<E>> recordsAsync(Class<E> type) {
         Gathering<E> gathering = new Gathering<>(type);

@@ -47,8 +47,8 @@ final class PeerNameResolver extends NameResolver {
         picker = PeerPicker.of(informer).near(region, zone);
     }
 
-    /** Tells the channel of the peers, if they are others than before. */
-    private synchronized void tell(Listener2 listener) {
+    /** Notifies the channel of the peers, if they have changed. */
+    private synchronized void notifyChannel(Listener2 listener) {
         if (informer == null || picker == null || !informer.hasSynced()) {
             return;
         }
@@ -103,22 +103,22 @@ final class PeerNameResolver extends NameResolver {
 
         @Override
         public void added(String name, Peer record) {
-            tell(listener);
+            notifyChannel(listener);
         }
 
         @Override
         public void updated(String name, Peer before, Peer after) {
-            tell(listener);
+            notifyChannel(listener);
         }
 
         @Override
         public void deleted(String name, Peer before) {
-            tell(listener);
+            notifyChannel(listener);
         }
 
         @Override
         public void synced(long revision) {
-            tell(listener);
+            notifyChannel(listener);
         }
 
         @Override

@@ -17,9 +17,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses which peer to call. Only those that are alive and take work; of these the ones in one's own zone, else in one's own
- * region, else all, but farther ones where the near ones are all overloaded; and of two at random the one with less to do.
- * Thread-safe; a choice neither waits nor fails.
+ * Chooses which peer to call, among those that are alive and accept work. It prefers the caller's zone, then its
+ * region, then any peer, and looks farther if all nearby peers are overloaded. Of two random candidates it picks the
+ * less loaded. Thread-safe; a choice neither waits nor fails.
  */
 public final class PeerPicker {
 
@@ -49,7 +49,7 @@ public final class PeerPicker {
         return new PeerPicker(peers, version, region, zone);
     }
 
-    /** Those among which is chosen now, in order of id. */
+    /** The current candidates, in order of id. */
     public List<Peer> candidates() {
         long now = version.getAsLong();
         Choice known = choice;

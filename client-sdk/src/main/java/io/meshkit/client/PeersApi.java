@@ -25,7 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of peers. */
+/** The RPCs for peers. */
 public class PeersApi {
     private final MeshKitClient client;
 

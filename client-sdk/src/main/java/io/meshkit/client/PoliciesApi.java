@@ -22,8 +22,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * The verbs of policies, which ask something of mutations, and of the approvals that they may want. A mutation is made
- * under an approval by its id in {@link MutationOptions}, otherwise as it was when the approval was asked for.
+ * The RPCs for policies, which put conditions on mutations, and for the approvals that policies may require. To use an
+ * approval, repeat the mutation unchanged with the approval's id in {@link MutationOptions}.
  */
 public class PoliciesApi {
     private final MeshKitClient client;
@@ -97,7 +97,7 @@ public class PoliciesApi {
         return client.pages(PolicyServiceGrpc.getListApprovalsMethod(), request).recordsAsync(Approval.class);
     }
 
-    /** Approves the mutation of somebody else, with every right that the mutation itself needs. */
+    /** Approves another principal's mutation. The approver needs every right that the mutation itself needs. */
     public ApprovalMutationResponse approve(String id, MutationOptions options) {
         return Answer.of(approveAsync(id, options));
     }
@@ -111,7 +111,7 @@ public class PoliciesApi {
                         .build());
     }
 
-    /** Ends an approval that was asked for, by oneself or somebody else. */
+    /** Rejects a requested approval, whether the caller's own or another principal's. */
     public ApprovalMutationResponse reject(String id, MutationOptions options) {
         return Answer.of(rejectAsync(id, options));
     }

@@ -58,7 +58,7 @@ public class QuorumApi {
                 QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance());
     }
 
-    /** What a node holds and does, and how much it may: of whichever node answers. */
+    /** The usage and limits of whichever node answers. */
     public GetCapacityResponse capacity() {
         return Answer.of(capacityAsync());
     }
@@ -67,7 +67,7 @@ public class QuorumApi {
         return client.callAsync(QuorumServiceGrpc.getGetCapacityMethod(), GetCapacityRequest.getDefaultInstance());
     }
 
-    /** The same of this node: one attempt, no retries. */
+    /** The usage and limits of this node: one attempt, no retries. */
     public GetCapacityResponse capacity(String node, Duration deadline) {
         return Answer.of(capacityAsync(node, deadline));
     }
@@ -97,7 +97,7 @@ public class QuorumApi {
                 TransferLeadershipRequest.newBuilder().setNode(node).build());
     }
 
-    /** The members, how far each has the log, and the newest change of them. */
+    /** The members, their positions in the log, and the latest membership change. */
     public ListQuorumMembersResponse members() {
         return Answer.of(membersAsync());
     }

@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of quotas: how many shards a namespace may have. What is used of them, {@link QuorumApi#capacity()} shows. */
+/**
+ * The RPCs for quotas, which limit the number of shards in a namespace. {@link QuorumApi#capacity()} shows their usage.
+ */
 public class QuotasApi {
     private final MeshKitClient client;
 
@@ -47,7 +49,7 @@ public class QuotasApi {
         return client.pages(QuotaServiceGrpc.getListQuotasMethod(), request).recordsAsync(NamespaceQuota.class);
     }
 
-    /** Makes the quota, or replaces the one of its namespace. What is there already stays, also if it is more. */
+    /** Creates or replaces the namespace's quota. Existing shards stay, even if they exceed it. */
     public QuotaMutationResponse put(PutQuotaRequest request) {
         return Answer.of(putAsync(request));
     }

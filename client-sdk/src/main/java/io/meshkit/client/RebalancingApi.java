@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of rebalancing: policies say how a namespace's shards are spread, plans move them. */
+/** The RPCs for rebalancing: policies say how a namespace's shards are spread, plans move them. */
 public class RebalancingApi {
     private final MeshKitClient client;
 
@@ -42,7 +42,7 @@ public class RebalancingApi {
     }
 
     /**
-     * Where rebalancing is.
+     * Returns the status of rebalancing.
      *
      * @param namespace empty: all that have shards or a policy
      * @return in order of namespace
@@ -141,7 +141,7 @@ public class RebalancingApi {
         return client.callAsync(RebalanceServiceGrpc.getCreateRebalancePlanMethod(), request);
     }
 
-    /** Begins with the plan's moves. */
+    /** Approves the plan, which starts its moves. */
     public RebalancePlanMutationResponse approve(String planId, MutationOptions options) {
         return Answer.of(approveAsync(planId, options));
     }
@@ -155,7 +155,7 @@ public class RebalancingApi {
                         .build());
     }
 
-    /** Begins no further move, until it is resumed. */
+    /** Starts no further moves until the plan is resumed. */
     public RebalancePlanMutationResponse pause(String planId, MutationOptions options) {
         return Answer.of(pauseAsync(planId, options));
     }
@@ -182,7 +182,7 @@ public class RebalancingApi {
                         .build());
     }
 
-    /** Begins no further move, for good. */
+    /** Cancels the plan: no further moves are started. */
     public RebalancePlanMutationResponse cancel(String planId, MutationOptions options) {
         return Answer.of(cancelAsync(planId, options));
     }
@@ -196,7 +196,7 @@ public class RebalancingApi {
                         .build());
     }
 
-    /** Moves back what the plan has moved, by a plan of its own: the one that is answered. */
+    /** Reverts the plan's moves with a new plan, which is returned. */
     public RebalancePlanMutationResponse rollback(String planId, MutationOptions options) {
         return Answer.of(rollbackAsync(planId, options));
     }

@@ -26,10 +26,11 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the certificate in a directory that a join has filled, while it is good: with a new key, which is made here and
- * goes nowhere. The names of the files stay, and key and certificate change in one step.
+ * Renews the certificate in a directory that a join has written, while the certificate is still valid. It uses a new
+ * key, which is generated locally and never sent. The file names stay the same, and key and certificate are replaced in
+ * one step.
  *
- * <p>Blocks its caller. One at a time per directory.
+ * <p>Blocks its caller. Use one at a time per directory.
  */
 public final class Renewer {
     private final Path directory;
@@ -58,7 +59,7 @@ public final class Renewer {
     }
 
     /**
-     * When so much of the certificate's life is over.
+     * Returns the time at which this share of the certificate's lifetime has passed.
      *
      * @param share 0–1
      */

@@ -1,9 +1,9 @@
 package io.meshkit.client;
 
-/** An answer with how it came. */
+/** A response, together with how it arrived. */
 public record Reply<R>(R response, ResponseInfo info) {
 
-    /** What the answer came by, and why not by something better. */
+    /** The transport and encoding of the response, and the reason for any downgrade. */
     public Negotiated negotiated() {
         return info.negotiated();
     }

@@ -1,6 +1,6 @@
 package io.meshkit.client;
 
-/** Why a watch begins anew with the initial state. */
+/** Why a watch restarts from the initial state. */
 public enum ResyncReason {
     /** The changes since its position are no longer kept. */
     COMPACTED,

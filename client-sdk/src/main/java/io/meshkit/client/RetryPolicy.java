@@ -8,7 +8,7 @@ import java.time.Duration;
  * @param initialBackoff upper bound of the first pause, > 0; grows twofold per round over all nodes
  * @param maxBackoff     upper bound of every later pause, ≥ initialBackoff
  * @param attemptTimeout after which an attempt that may be repeated is given up and made elsewhere; > 0.
- *                       Too small, and slow verbs never finish; too large, and a paused node costs this long
+ *                       Too small, and slow RPCs never finish; too large, and a paused node costs this long
  */
 public record RetryPolicy(Duration initialBackoff, Duration maxBackoff, Duration attemptTimeout) {
 

@@ -20,11 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Registers a process as a peer, and keeps it registered until it is closed: with a new description after an update of the
- * process, with a new lease when the old one was lost, once the quorum is back.
+ * Registers a process as a peer, and keeps it registered until it is closed. It sends the new description after an
+ * update, and takes a new lease if the old one was lost, once the quorum is back.
  *
- * <p>A peer id belongs to one process. When another one registers under it, as the next one does in a rolling update, this
- * one gives way: it says so, keeps nothing alive any more, and takes nothing from the other when it is closed. Thread-safe.
+ * <p>A peer id belongs to one process. When another process registers under the same id, as in a rolling update, this
+ * registration reports that it was replaced and stops its keep-alives. Closing it then does not affect the other
+ * process. Thread-safe.
  */
 public final class ServiceRegistration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistration.class);
@@ -47,9 +48,9 @@ public final class ServiceRegistration implements AutoCloseable {
     private @Nullable LeaseHandle lease;
     private final List<Runnable> waiting = new ArrayList<>();
 
-    /** Where a registration is. */
+    /** The state of a registration. */
     public enum State {
-        /** It is tried, again and again. */
+        /** Registration is being attempted, with retries. */
         REGISTERING,
         REGISTERED,
         /** Another process has registered under the id. */
@@ -62,18 +63,22 @@ public final class ServiceRegistration implements AutoCloseable {
         CLOSED
     }
 
-    /** Is told what becomes of a registration, one call at a time, in order. It may block. */
+    /** Is notified of the registration's events, one call at a time, in order. It may block. */
     public interface Listener {
         /** @param record as the registry has it */
         default void registered(Peer record) {}
 
-        /** The lease was lost; it is registered again as soon as that can be. */
+        /** The lease was lost; the peer is registered again as soon as possible. */
         default void lost(String reason) {}
 
-        /** Another process is the peer now; this one no longer is. */
+        /** Another process has registered under the peer id and replaced this one. */
         default void replaced(Peer by) {}
 
-        /** It cannot be registered now. @param last it is not tried again: correct the description */
+        /**
+         * Registration failed.
+         *
+         * @param last true if it will not be retried: correct the description
+         */
         default void failed(RegistryException why, boolean last) {}
     }
 
@@ -96,7 +101,7 @@ public final class ServiceRegistration implements AutoCloseable {
         return start(client, peer, ttl, new Listener() {});
     }
 
-    /** As {@link #start(MeshKitClient, Peer, Duration)}, and tells what becomes of it. */
+    /** As {@link #start(MeshKitClient, Peer, Duration)}, with a listener for its events. */
     public static ServiceRegistration start(MeshKitClient client, Peer peer, Duration ttl, Listener listener) {
         ServiceRegistration registration = new ServiceRegistration(client, peer, ttl, listener);
         client.registrations().started(registration);
@@ -177,7 +182,7 @@ public final class ServiceRegistration implements AutoCloseable {
         }
     }
 
-    /** A record of our id from before, whoever made it, becomes ours. */
+    /** A record of our id from before, no matter who made it, becomes ours. */
     private PeerMutationResponse put(Peer description) {
         MutationOptions plain =
                 MutationOptions.newBuilder().setReason("service started").build();
@@ -313,7 +318,7 @@ public final class ServiceRegistration implements AutoCloseable {
         return true;
     }
 
-    /** Takes the peer's leave, if that is quick; never fails. Where the registry does not answer, the lease ends by itself. */
+    /** Marks the peer as left, if that is quick; never fails. If the registry does not answer, the lease expires. */
     @Override
     public void close() {
         client.registrations().ended(this);

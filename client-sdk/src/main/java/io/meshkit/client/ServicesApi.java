@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of services: the names under which xDS and DNS give out peers. */
+/** The RPCs for services: the names under which xDS and DNS give out peers. */
 public class ServicesApi {
     private final MeshKitClient client;
 
@@ -81,7 +81,9 @@ public class ServicesApi {
                         .build());
     }
 
-    /** Whom a service or a role stands for. The node reads all peers for it: do not ask before each call. */
+    /**
+     * Resolves a service or a role to its peers. The node reads all peers to do so: do not resolve before each call.
+     */
     public ResolveServiceResponse resolve(ResolveServiceRequest request) {
         return Answer.of(resolveAsync(request));
     }

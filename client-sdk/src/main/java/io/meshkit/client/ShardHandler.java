@@ -3,29 +3,32 @@ package io.meshkit.client;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a process does with the shards that it gets: {@link MeshKitClient#own}. The calls for one shard never overlap; those
- * for different shards do, and may block. Each {@code acquired} that returns is followed by {@code released}, by
- * {@code lost}, or by the one and then the other.
+ * Starts and stops the work on the shards that a process acquires; see {@link MeshKitClient#own}. Calls for one shard
+ * never overlap; calls for different shards do, and may block. Each {@code acquired} that returns is followed by
+ * {@code released}, by {@code lost}, or by both in that order.
  */
 public interface ShardHandler {
     /**
-     * The shard is this process's: begin to work on it, and return.
+     * This process has acquired the shard: start working on it, and return.
      *
-     * @throws Exception if the work has not begun: is logged, and the shard is given back, and taken again after a pause
+     * @throws Exception if the work did not start. It is logged, and the shard is released and claimed again after a
+     *     pause
      */
     void acquired(OwnedShard shard) throws Exception;
 
     /**
-     * The shard shall be another's: finish the work on it. Nobody else begins before the stage is complete; until then the
-     * shard {@linkplain OwnedShard#isOwned() is owned}.
+     * The shard is moving to another process: finish the work on it. No other process starts before the stage
+     * completes; until then the shard {@linkplain OwnedShard#isOwned() is owned}.
      *
-     * @return completes when the work has stopped. If it fails, the work is thought to go on, and this is called again
+     * @return a stage that completes when the work has stopped. If it fails, the work is assumed to continue, and this
+     *     method is called again
      */
     CompletionStage<?> released(OwnedShard shard) throws Exception;
 
     /**
-     * The shard may soon be another's, who does not wait: stop at once, and return when the work has stopped. There is a third
-     * of the lease's TTL left for it, unless the process was paused. It may come while {@code released} is not complete yet.
+     * Another process may soon take the shard without waiting: stop immediately, and return when the work has stopped.
+     * A third of the lease's TTL is left for this, unless the process was paused. It may be called before
+     * {@code released} has completed.
      */
     void lost(OwnedShard shard) throws Exception;
 }

@@ -31,12 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Works on its part of a namespace's shards: as one of several processes, each shard being in the hands of one of them at most.
- * {@link MeshKitClient#own} begins it.
+ * A worker that shares a namespace's shards with other processes; at most one of them holds each shard.
+ * {@link MeshKitClient#own} starts it.
  *
- * <p>The registry says who shall own a shard; this claims it, has the {@link ShardHandler} work on it, and gives it back when
- * another shall own it and the handler has stopped. All shards rest on one lease. When that may soon end, because the registry
- * is away or the process was paused, the worker stops first, and then asks for its shards again. Thread-safe.
+ * <p>The registry assigns each shard an owner. The worker claims its shards and has the {@link ShardHandler} work on
+ * them. It releases a shard once that has been reassigned and the handler has stopped. All shards share one lease. When
+ * the lease is about to expire, because the registry is unreachable or the process was paused, the worker first stops
+ * its work and then claims its shards again. Thread-safe.
  */
 public final class ShardOwner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
@@ -45,7 +46,7 @@ public final class ShardOwner implements AutoCloseable {
     /** Others that can take over do so in this time, also when the registry changes its leader. */
     private static final Duration QUIET = Duration.ofSeconds(3);
 
-    /** The registry may just be changing its leader: shards that are let go then have no owner until it has. */
+    /** The registry may just be changing its leader: shards that are released then have no owner until it has. */
     private static final Duration RETIRE_WITHIN = Duration.ofSeconds(5);
 
     private static final Duration REMOVE_WITHIN = Duration.ofSeconds(1);
@@ -76,14 +77,14 @@ public final class ShardOwner implements AutoCloseable {
     private boolean lettingGo;
     private boolean ending;
 
-    /** Where a worker is. */
+    /** The state of a worker. */
     public enum State {
-        /** It is tried, again and again; there are no shards yet, or none any more. */
+        /** Registration is being attempted, with retries; the worker holds no shards. */
         REGISTERING,
         WORKING,
         /** Others take its shards over. */
         CLOSING,
-        /** Another process has registered under its node id; it has let go of its shards. */
+        /** Another process has registered under its node id; it has released its shards. */
         REPLACED,
         /**
          * The registry refuses its options, or its credential; the log says why. In the second case it is still tried
@@ -93,7 +94,7 @@ public final class ShardOwner implements AutoCloseable {
         CLOSED
     }
 
-    /** @param ended is told when it is closed or has ended by itself */
+    /** @param ended is notified when the worker is closed or has stopped by itself */
     ShardOwner(
             OwnerContext context,
             PeerHold peer,
@@ -130,7 +131,7 @@ public final class ShardOwner implements AutoCloseable {
     /** Begins; returns at once. */
     void start() {
         steps.execute(() -> {
-            // Others let go for a worker at once. Its watch may first have to get past a dead node.
+            // Others release shards for a new worker at once. Its watch may first have to get past a dead node.
             feed.start(lease::register);
             look();
         });
@@ -140,7 +141,7 @@ public final class ShardOwner implements AutoCloseable {
         return worker.getNamespace();
     }
 
-    /** The peer as which it works. */
+    /** The id of the peer that this worker belongs to. */
     public String nodeId() {
         return worker.getNodeId();
     }
@@ -170,7 +171,7 @@ public final class ShardOwner implements AutoCloseable {
                 .toList();
     }
 
-    /** The shard, if it is owned now: for whoever is asked for something of it. */
+    /** Returns the shard if this process owns it now, for example to check before serving a request for it. */
     public Optional<OwnedShard> shard(String shardId) {
         HeldShard shard = held.get(shardId);
         return shard != null && shard.isOwned() ? Optional.of(shard) : Optional.empty();
@@ -213,7 +214,7 @@ public final class ShardOwner implements AutoCloseable {
         look(true);
     }
 
-    /** What nobody tells, time does. @param again goes on with it */
+    /** Checks for what only the passing of time changes. @param again schedules the next check */
     private void look(boolean again) {
         if (ending) {
             return;
@@ -240,19 +241,19 @@ public final class ShardOwner implements AutoCloseable {
         }
     }
 
-    /** Lets go of everything, at once. */
+    /** Releases everything, at once. */
     private void end(State becoming) {
         if (state != State.CLOSING) {
             become(State.CLOSING);
             last = becoming;
             closingNanos = context.nanoTime();
         }
-        letGo();
+        releaseShards();
     }
 
-    private void letGo() {
+    private void releaseShards() {
         lettingGo = true;
-        slots.letGoOfAll();
+        slots.releaseAll();
         lookWhetherHandedOver();
     }
 
@@ -268,20 +269,20 @@ public final class ShardOwner implements AutoCloseable {
         closingNanos = context.nanoTime();
         slots.stopClaiming();
         if (slots.busy() == 0 || !lease.isHeld()) {
-            letGo();
+            releaseShards();
             return;
         }
         lease.retire(RETIRE_WITHIN, retired -> {
             if (retired) {
-                letGoIfAlone();
+                releaseIfAlone();
             } else {
-                letGo();
+                releaseShards();
             }
         });
     }
 
     /** Nobody will take over: there is nothing to wait for. */
-    private void letGoIfAlone() {
+    private void releaseIfAlone() {
         ListWorkersRequest request = ListWorkersRequest.newBuilder()
                 .setNamespace(worker.getNamespace())
                 .setPage(PageRequest.newBuilder().setSize(WORKERS_MAX))
@@ -289,7 +290,7 @@ public final class ShardOwner implements AutoCloseable {
         var unused = context.call(OwnershipServiceGrpc.getListWorkersMethod(), request, RETIRE_WITHIN)
                 .whenComplete((answer, failure) -> steps.execute(() -> {
                     if (failure == null && answer.getWorkersList().stream().allMatch(Worker::getRetiring)) {
-                        letGo();
+                        releaseShards();
                     }
                 }));
     }
@@ -308,7 +309,7 @@ public final class ShardOwner implements AutoCloseable {
             long closingFor = context.nanoTime() - closingNanos;
             boolean quiet = Math.min(closingFor, slots.quietNanos()) > QUIET.toNanos();
             if (quiet || closingFor > options.closeWithin().toNanos() / 2) {
-                letGo();
+                releaseShards();
             }
         }
     }
@@ -336,10 +337,10 @@ public final class ShardOwner implements AutoCloseable {
     }
 
     /**
-     * Hands the shards over, and waits for it: the worker serves on, shard by shard, until another takes over. Where nobody
-     * does, or not in time, it lets go by itself. Never fails. If a handler has not stopped within
-     * {@link ShardOwnerOptions#withCloseWithin the time}, its shard stays this process's until it has, or until the client is
-     * closed and the lease ends.
+     * Hands the shards over, and waits until that is done. The worker keeps serving each shard until another worker
+     * takes it over. If none does in time, it releases the shard anyway. Never fails. If a handler has not stopped
+     * within {@link ShardOwnerOptions#withCloseWithin the time limit}, this process keeps the shard until the handler
+     * stops, or until the client is closed and the lease expires.
      */
     @Override
     public void close() {

@@ -58,8 +58,8 @@ public final class ShardOwnerOptions {
     }
 
     /**
-     * After how long without a sign of life its shards go to others, 1 s – 1 day. The process stops working on them when two
-     * thirds of it have passed.
+     * Sets how long after the last keep-alive the shards go to other workers, 1 s – 1 day. The process stops working on
+     * them when two thirds of that time have passed.
      */
     public ShardOwnerOptions withLeaseTtl(Duration leaseTtl) {
         return new ShardOwnerOptions(worker, peer, leaseTtl, closeWithin, stateListener);
@@ -89,7 +89,10 @@ public final class ShardOwnerOptions {
                 stateListener);
     }
 
-    /** Of the peer that it registers; there is none to register if the application has a {@link ServiceRegistration}. */
+    /**
+     * Sets the region of the peer that the worker registers. It registers none if the application has a
+     * {@link ServiceRegistration}.
+     */
     public ShardOwnerOptions withRegion(String region) {
         return with(peer.toBuilder().setRegion(region));
     }

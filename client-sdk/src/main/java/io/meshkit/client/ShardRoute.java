@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whom to ask for something of a shard.
+ * The current holder of a shard, and how to reach it.
  *
  * @param nodeId    the peer that works on the shard now
  * @param epoch     under which it does: greater than that of every owner before

@@ -20,8 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Knows who works on the shards of one namespace, from a cache that follows the registry: {@link MeshKitClient#router}. It
- * answers at once, also while the quorum is away; then what it says may be old, and who is asked refuses or has let go.
+ * Finds the holders of one namespace's shards in a local cache that follows the registry; see
+ * {@link MeshKitClient#router}. It answers immediately, even while the quorum is unreachable. The answer may then be
+ * stale, and the process that it names may refuse the request or have released the shard.
  *
  * <p>A key belongs to the shard whose id it is. Any other key belongs to one of the namespace's shards by its hash: evenly, the
  * same one for every client, and when shards are added or deleted only their own share of the keys moves. Finding that one takes
@@ -46,9 +47,9 @@ public final class ShardRouter implements AutoCloseable {
     }
 
     /**
-     * Who works on the key's shard. Waits only while the cache has not been complete yet.
+     * Returns the holder of the key's shard. Waits only until the cache has been complete once.
      *
-     * @return empty while nobody does; also if the namespace has no shards, which is logged once
+     * @return empty while the shard has no holder, or if the namespace has no shards, which is logged once
      * @throws RegistryException if the cache is not complete within the client's deadline, or never will be
      */
     public Optional<ShardRoute> route(String key) {
@@ -92,7 +93,7 @@ public final class ShardRouter implements AutoCloseable {
         return new ShardRoute(namespace, shard.getShardId(), holder.getNodeId(), holder.getEpoch(), endpoints);
     }
 
-    /** The id of the key's shard, whoever has it; waits and fails as {@link #route}. */
+    /** Returns the id of the key's shard, regardless of its holder; waits and fails as {@link #route} does. */
     public Optional<String> shardOf(String key) {
         awaitSynced();
         return shard(key).map(Shard::getShardId);
@@ -122,7 +123,7 @@ public final class ShardRouter implements AutoCloseable {
         }
     }
 
-    /** What it says may be old: see {@link Informer#isStale}. */
+    /** Whether the routes may be out of date; see {@link Informer#isStale}. */
     public boolean isStale() {
         return shards.isStale() || peers.isStale();
     }
@@ -132,7 +133,7 @@ public final class ShardRouter implements AutoCloseable {
         return keys.ended || peers.hasFailed();
     }
 
-    /** Ends it; the client makes another one when it is asked again. */
+    /** Closes the router; the client creates a new one on the next use. */
     @Override
     public void close() {
         shards.close();

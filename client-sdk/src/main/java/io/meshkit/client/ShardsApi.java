@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of shards. */
+/** The RPCs for shards. */
 public class ShardsApi {
     private final MeshKitClient client;
 

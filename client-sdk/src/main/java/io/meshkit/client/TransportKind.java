@@ -1,6 +1,6 @@
 package io.meshkit.client;
 
-/** What a call really travels on. */
+/** The transport that a call actually uses. */
 public enum TransportKind {
     /** gRPC over HTTP/3 on the HTTPS port. */
     HTTP3("http3", "h3"),

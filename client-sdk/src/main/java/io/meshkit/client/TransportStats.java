@@ -8,9 +8,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a client's calls have travelled since it was made: a copy that no longer changes.
+ * An immutable snapshot of the transports that a client's calls have used since it was created.
  *
- * @param mode   what the client was told
+ * @param mode   the configured transport mode
  * @param nodes  in the order of the endpoints
  * @param recent the last downgrades of all nodes, oldest first; at most {@value #RECENT_MAX}
  */

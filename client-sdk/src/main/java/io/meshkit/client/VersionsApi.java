@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** What the fleet speaks. */
+/** The versions that the fleet's peers support. */
 public class VersionsApi {
     private final MeshKitClient client;
 

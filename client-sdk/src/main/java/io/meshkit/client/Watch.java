@@ -2,7 +2,7 @@ package io.meshkit.client;
 
 import java.time.Duration;
 
-/** A watch that runs until it is closed, or fails in a way that trying again cannot mend. Thread-safe. */
+/** A watch that runs until it is closed, or fails in a way that a retry cannot fix. Thread-safe. */
 public interface Watch extends AutoCloseable {
     /**
      * The resume token of the last message that the listener has taken: a later watch with the same request goes on
@@ -21,7 +21,7 @@ public interface Watch extends AutoCloseable {
     boolean awaitClosed(Duration timeout) throws InterruptedException;
 
     /**
-     * Ends the watch. Returns at once; a call of the listener that is under way is interrupted, and
+     * Ends the watch. Returns at once; a call of the listener that is in progress is interrupted, and
      * {@link WatchListener#onClosed} is the last.
      */
     @Override

@@ -5,8 +5,8 @@ import io.meshkit.v1.WatchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Is told what a watch sees, one call at a time, in order, on the watch's own thread: it may block, which slows its
- * own stream and nobody else's. What it throws is logged, and the watch goes on with the next message.
+ * Receives the events of a watch, one call at a time, in order, on the watch's own thread. It may block, which slows
+ * only its own stream. Exceptions that it throws are logged, and the watch continues with the next message.
  */
 @FunctionalInterface
 public interface WatchListener {
@@ -17,8 +17,8 @@ public interface WatchListener {
     void onMessage(WatchResponse message);
 
     /**
-     * The stream could not go on where it was: what follows is a fresh initial state, which stands for everything
-     * that was delivered before.
+     * The stream could not resume where it was. A fresh initial state follows, which replaces everything that was
+     * delivered before.
      */
     default void onResync(ResyncReason reason, String detail) {}
 

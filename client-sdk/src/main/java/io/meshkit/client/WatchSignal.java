@@ -3,7 +3,7 @@ package io.meshkit.client;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.WatchResponse;
 
-/** What {@link WatchListener} is told, as a value. */
+/** An event of {@link WatchListener}, as a value. */
 public sealed interface WatchSignal {
     /** {@link WatchListener#onMessage}. */
     record Received(WatchResponse message) implements WatchSignal {}

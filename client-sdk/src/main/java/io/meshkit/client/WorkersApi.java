@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** The verbs of workers: processes that work on shards. {@link ShardOwner} does all this for a process. */
+/** The RPCs for workers: processes that work on shards. {@link ShardOwner} does all this for a process. */
 public class WorkersApi {
     private final MeshKitClient client;
 
@@ -92,7 +92,7 @@ public class WorkersApi {
         return client.callAsync(OwnershipServiceGrpc.getRemoveWorkerMethod(), request);
     }
 
-    /** Says that the worker has the shards; each has an outcome of its own. */
+    /** Claims the shards for the worker; each shard has its own outcome. */
     public ShardClaimsResponse claim(ClaimShardsRequest request) {
         return Answer.of(claimAsync(request));
     }
@@ -101,7 +101,7 @@ public class WorkersApi {
         return client.callAsync(OwnershipServiceGrpc.getClaimShardsMethod(), request);
     }
 
-    /** Says that the worker has let go of the shards. */
+    /** Reports that the worker has released the shards. */
     public ShardClaimsResponse release(ReleaseShardsRequest request) {
         return Answer.of(releaseAsync(request));
     }

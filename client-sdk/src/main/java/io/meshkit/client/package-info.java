@@ -1,7 +1,7 @@
 /**
- * The client SDK: one entry point, {@link io.meshkit.client.MeshKitClient}, whose generic core calls any verb of
+ * The client SDK: one entry point, {@link io.meshkit.client.MeshKitClient}, whose generic core calls any RPC of
  * the contract, with the retries, the leader awareness and the paging that every caller needs. The typed façades
- * ({@code PeersApi} and its siblings) are thin: a new verb works through the core before it has a façade. Each of their
+ * ({@code PeersApi} and its siblings) are thin: a new RPC works through the core before it has a façade. Each of their
  * methods has an asynchronous form, {@code getAsync} beside {@code get}, which makes the request; the other waits for it.
  * Tests of users override what they need of a façade, or of the client.
  *

@@ -132,7 +132,7 @@ class ClientObserverTest {
     }
 
     @Test
-    void call_isToldFromItsBeginningToItsEnd_andEachAttemptHasItsHeaders() throws Exception {
+    void call_isReportedFromItsBeginningToItsEnd_andEachAttemptHasItsHeaders() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         node.on(PeerServiceGrpc.getGetPeerMethod(), q -> {
             if (attempts.incrementAndGet() == 1) {
@@ -148,7 +148,7 @@ class ClientObserverTest {
     }
 
     @Test
-    void call_refused_isToldWithItsCode() throws Exception {
+    void call_refused_isReportedWithItsCode() throws Exception {
         node.on(PeerServiceGrpc.getGetPeerMethod(), q -> {
             throw RegistryException.of(ErrorCode.NOT_FOUND, "no such peer", "");
         });
@@ -157,7 +157,7 @@ class ClientObserverTest {
     }
 
     @Test
-    void call_cancelled_isToldSo() throws Exception {
+    void call_cancelled_isReported() throws Exception {
         CountDownLatch asked = new CountDownLatch(1);
         node.on(PeerServiceGrpc.getGetPeerMethod(), (GetPeerRequest q) -> {
             asked.countDown();
@@ -170,7 +170,7 @@ class ClientObserverTest {
     }
 
     @Test
-    void watch_isToldWithItsConnections() throws Exception {
+    void watch_isReportedWithItsConnections() throws Exception {
         AtomicInteger connections = new AtomicInteger();
         node.onStream(WatchServiceGrpc.getWatchPeersMethod(), (request, stream) -> {
             stream.onNext(WatchResponse.newBuilder()
@@ -189,7 +189,7 @@ class ClientObserverTest {
     }
 
     @Test
-    void leases_areToldWhenHeldLetGoAndLost() throws Exception {
+    void leases_areReportedWhenHeldReleasedAndLost() throws Exception {
         node.on(LeaseServiceGrpc.getKeepAliveMethod(), q -> {
             KeepAliveResponse.Builder response = KeepAliveResponse.newBuilder();
             q.getIdsList()

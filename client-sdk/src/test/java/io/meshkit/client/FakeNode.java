@@ -80,7 +80,7 @@ final class FakeNode implements AutoCloseable {
         }
     }
 
-    /** Answers a verb; the handler may throw RegistryException, or return {@link #SILENCE}. */
+    /** Answers an RPC; the handler may throw RegistryException, or return {@link #SILENCE}. */
     <Q extends Message, R extends Message> FakeNode on(MethodDescriptor<Q, R> method, Function<Q, R> handler) {
         ServerCallHandler<Q, R> unary = ServerCalls.asyncUnaryCall((request, observer) -> {
             requests.add(request);
@@ -106,7 +106,7 @@ final class FakeNode implements AutoCloseable {
         return this;
     }
 
-    /** Takes a streaming verb: the handler is given each call, and may keep the stream. */
+    /** Takes a streaming RPC: the handler is given each call, and may keep the stream. */
     <Q extends Message, R extends Message> FakeNode onStream(
             MethodDescriptor<Q, R> method, BiConsumer<Q, ServerCallStreamObserver<R>> handler) {
         ServerCallHandler<Q, R> streaming = ServerCalls.asyncServerStreamingCall((request, observer) -> {
@@ -129,12 +129,12 @@ final class FakeNode implements AutoCloseable {
         return new Endpoint(id, "127.0.0.1", 0, port);
     }
 
-    /** Of all verbs, in the order of arrival. */
+    /** Of all RPCs, in the order of arrival. */
     List<Message> requests() {
         return requests;
     }
 
-    /** Of the unary verbs. */
+    /** Of the unary RPCs. */
     List<Metadata> headers() {
         return headers;
     }

@@ -35,7 +35,7 @@ class InformerTest {
     private FakeNode node;
     private MeshKitClient client;
 
-    /** What a handler is told. */
+    /** What a handler receives. */
     private static final class Told implements InformerHandler<Peer> {
         private final List<String> lines = new ArrayList<>();
 
@@ -142,7 +142,7 @@ class InformerTest {
     }
 
     @Test
-    void informer_resync_neverEmptiesItAndTellsTheDifference() throws Exception {
+    void informer_resync_neverEmptiesItAndReportsTheDifference() throws Exception {
         feed.put("a", "1");
         feed.put("b", "1");
         feed.put("c", "1");

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(60)
 class LeaderLoopTest {
-    /** A third of it without processor time, and the leadership is over. */
+    /** A third of it without CPU time, and the leadership is over. */
     private static final Duration TTL = Duration.ofSeconds(6);
 
     private static final Duration SOON = Duration.ofSeconds(30);

@@ -46,7 +46,7 @@ class ServiceRegistrationTest {
         node.close();
     }
 
-    /** What a process is told. */
+    /** What a process is notified of. */
     private static final class Told implements ServiceRegistration.Listener {
         private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 

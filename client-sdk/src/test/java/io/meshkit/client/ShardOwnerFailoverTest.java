@@ -69,7 +69,7 @@ class ShardOwnerFailoverTest {
     void lostAssignment_endsTheHold_withoutWaitingForTheHandler() {
         Shard before = assign("nobody");
         assign("a");
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         failOverTo(before);
 
         assertThat(a.told).endsWith("lost 1");

@@ -37,7 +37,7 @@ class ShardOwnerProperties {
                 case 1, 2 -> process.resume();
                 case 3 -> process.connected = !process.connected;
                 case 4 -> process.answersArrive = !process.answersArrive;
-                case 5 -> process.letsGoAtOnce = !process.letsGoAtOnce;
+                case 5 -> process.releasesAtOnce = !process.releasesAtOnce;
                 case 6 -> finishHandlers(process);
                 case 7 -> process.resync();
                 case 8 -> {
@@ -56,7 +56,7 @@ class ShardOwnerProperties {
         for (WorkerProcess process : running) {
             process.connected = true;
             process.answersArrive = true;
-            process.letsGoAtOnce = true;
+            process.releasesAtOnce = true;
             process.delayMsMax = 10;
             process.resume();
             process.resync();

@@ -73,7 +73,7 @@ class ShardOwnerTest {
         assign("a", "1", "2", "3");
         own(a);
         own(b);
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         OwnedShard before = a.given.get(0);
         assign("b", "1", "2", "3");
         assertThat(a.told).endsWith("-1", "-2", "-3");
@@ -96,7 +96,7 @@ class ShardOwnerTest {
     void moveThatIsTakenBack_givesTheShardBackWhenItsHandlerHasStopped() {
         assign("a", "1");
         own(a);
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         assign("b", "1");
         assign("a", "1");
         assertThat(a.told).containsExactly("+1", "-1");
@@ -106,7 +106,7 @@ class ShardOwnerTest {
     }
 
     @Test
-    void shardThatIsNotActive_isLetGo() {
+    void shardThatIsNotActive_isReleased() {
         assign("a", "1");
         own(a);
         registry.change(
@@ -225,10 +225,10 @@ class ShardOwnerTest {
     }
 
     @Test
-    void handOverThatIsUnderWay_isLostWithTheLease() {
+    void handOverInProgress_isLostWithTheLease() {
         assign("a", "1");
         own(a);
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         assign("b", "1");
         a.connected = false;
         world.pass(TTL);
@@ -253,14 +253,14 @@ class ShardOwnerTest {
     }
 
     @Test
-    void handlerThatFailsToLetGo_keepsTheShard_andIsAskedAgain() {
+    void handlerThatFailsToRelease_keepsTheShard_andIsAskedAgain() {
         assign("a", "1");
         own(a);
         own(b);
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         assign("b", "1");
         a.letting.get("1").completeExceptionally(new IllegalStateException("as the test says"));
-        a.letsGoAtOnce = true;
+        a.releasesAtOnce = true;
         world.pass(MOMENT);
         assertThat(b.told).isEmpty();
         world.pass(Duration.ofSeconds(2));
@@ -269,7 +269,7 @@ class ShardOwnerTest {
     }
 
     @Test
-    void resync_letsGoOfWhatIsNotInTheNewState() {
+    void resync_releasesWhatIsNotInTheNewState() {
         assign("a", "1", "2");
         own(a);
         own(b);
@@ -300,7 +300,7 @@ class ShardOwnerTest {
     }
 
     @Test
-    void close_whereNobodyTakesOver_letsGoByItself() {
+    void close_whereNobodyTakesOver_releasesByItself() {
         assign("a", "1");
         ShardOwner owner = own(a);
         own(b);
@@ -322,7 +322,7 @@ class ShardOwnerTest {
     void close_handlerThatHangs_keepsTheLease() throws Exception {
         assign("a", "1");
         ShardOwner owner = own(a);
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         owner.startClosing();
         world.pass(Duration.ofMinutes(5));
         assertThat(owner.awaitClosed(Duration.ZERO)).isFalse();
@@ -430,7 +430,7 @@ class ShardOwnerTest {
         assign("a", "1");
         own(a);
         own(b);
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         assign("b", "1");
         a.kill();
         world.pass(TTL.plusSeconds(1));
@@ -442,10 +442,10 @@ class ShardOwnerTest {
         assign("a", "1", "2");
         own(a);
         own(b);
-        a.letsGoAtOnce = false;
+        a.releasesAtOnce = false;
         assign("b", "1");
         CompletableFuture<Void> never = a.letting.get("1");
-        a.letsGoAtOnce = true;
+        a.releasesAtOnce = true;
         assign("b", "2");
         assign("a", "3");
         world.pass(Duration.ofMinutes(10));

@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What one process is told of the shards that it shall own: in order, late, and sometimes all anew. */
+/** What one process learns of the shards that it shall own: in order, late, and sometimes all anew. */
 final class ShardWatch {
     private final WorkerProcess process;
     private final String owner;
@@ -38,7 +38,7 @@ final class ShardWatch {
         deliver(() -> apply(shard));
     }
 
-    /** What was under way is lost, and the whole state comes instead. */
+    /** What was in flight is lost, and the whole state comes instead. */
     void resync(ShardRegistry registry) {
         coming.clear();
         List<Shard> state = registry.shards();

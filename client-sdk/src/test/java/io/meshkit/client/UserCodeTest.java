@@ -108,7 +108,7 @@ class UserCodeTest {
 
     /** The natural place to campaign again. */
     @Test
-    void whoLosesALeadership_campaignsAgainWhereHeIsTold() throws Exception {
+    void lostLeadership_campaignsAgainFromTheListener() throws Exception {
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
         node.on(
                 LeadershipServiceGrpc.getCampaignMethod(),
@@ -145,7 +145,7 @@ class UserCodeTest {
     }
 
     @Test
-    void listenerThatThrows_isToldTheRest() throws Exception {
+    void listenerThatThrows_receivesTheRest() throws Exception {
         BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
         feed.put("a", "gateway");
         client.watch(WatchPeersRequest.getDefaultInstance(), message -> {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Writes down what a watch tells. */
+/** Writes down what a watch delivers. */
 final class WatchLog implements WatchListener {
     private final List<WatchResponse> messages = new ArrayList<>();
     private final List<String> told = new ArrayList<>();

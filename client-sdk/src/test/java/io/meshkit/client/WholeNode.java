@@ -31,7 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A node with all of the real transports, and some verbs that remember what they were asked. */
+/** A node with all of the real transports, and some RPCs that remember what they were asked. */
 final class WholeNode implements AutoCloseable {
     final List<String> cordons = new CopyOnWriteArrayList<>();
     /** Of every call to the peers, why it did not come by HTTP/3. */
@@ -84,7 +84,7 @@ final class WholeNode implements AutoCloseable {
         }
     }
 
-    /** As a process that ends: what is under way is cut after the time. */
+    /** As a process that ends: what is in flight is cut after the time. */
     void stop(Duration within) throws InterruptedException {
         server.shutdown(within);
     }

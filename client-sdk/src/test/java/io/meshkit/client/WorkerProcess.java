@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** One process of an {@link OwnershipWorld}: its shard owner, its connection, and what its handler was told. */
+/** One process of an {@link OwnershipWorld}: its shard owner, its connection, and what its handler received. */
 final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -42,7 +42,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     boolean connected = true;
     boolean answersArrive = true;
     boolean watchesOpen = true;
-    boolean letsGoAtOnce = true;
+    boolean releasesAtOnce = true;
     boolean replaced;
     long failovers;
     String refuses = "";
@@ -209,7 +209,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     public CompletionStage<?> released(OwnedShard shard) {
         told.add("-" + shard.id());
         CompletableFuture<Void> done = new CompletableFuture<>();
-        if (letsGoAtOnce) {
+        if (releasesAtOnce) {
             done.complete(null);
         } else {
             letting.put(shard.id(), done);

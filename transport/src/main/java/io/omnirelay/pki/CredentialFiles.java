@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Replaces a key and its certificate together, under names that stay: whoever reads them, also after a crash in between,
+ * Replaces a key and its certificate together, under names that stay: a reader, even after a crash in between,
  * finds two that belong together.
  *
  * <p>Each pair has a directory of its own, and both names are symbolic links through one more, which is replaced in one

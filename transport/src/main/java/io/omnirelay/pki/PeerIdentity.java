@@ -11,7 +11,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Who is at the other end of a TLS session, by its verified certificate.
+ * The identity at the other end of a TLS session, by its verified certificate.
  *
  * @param spiffeId    the one {@code spiffe://} URI among its names; empty if there is none or more than one
  * @param dnsNames    its DNS names

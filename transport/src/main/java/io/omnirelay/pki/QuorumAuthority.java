@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The authorities that a new quorum is made with, recognized by their names. Whoever asks has verified the certificate:
+ * The authorities that a new quorum is made with, recognized by their names. The caller has verified the certificate:
  * a name alone proves nothing.
  */
 public enum QuorumAuthority {

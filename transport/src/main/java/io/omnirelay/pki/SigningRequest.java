@@ -19,7 +19,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * A PKCS #10 request whose signature holds: whoever made it has the private key. Of what it says only the key counts.
+ * A PKCS #10 request whose signature is valid: its author has the private key. Of what it says only the key counts.
  *
  * @param publicKey EC on P-256 or P-384, or RSA of 2048–4096 bits
  */

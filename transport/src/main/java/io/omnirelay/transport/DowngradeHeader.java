@@ -7,7 +7,7 @@ import java.util.TreeSet;
  * The request header, and gRPC metadata, by which a client says why a call does not travel on the transport that it
  * likes best.
  *
- * <p>Whoever counts by reason maps what was sent by {@link #reason}: the set is bounded, so that no caller can invent
+ * <p>Code that counts by reason maps what was sent by {@link #reason}: the set is bounded, so that no caller can invent
  * label values.
  */
 public final class DowngradeHeader {

@@ -4,8 +4,8 @@ import io.grpc.CallOptions;
 import java.time.Duration;
 
 /**
- * For a call over HTTP/3 that only listens, and must soon know when its server's process has ended. TCP tells that by itself;
- * over UDP the server's host tells it only in answer to a packet.
+ * For a call over HTTP/3 that only listens, and must soon know when its server's process has ended. TCP reports that by
+ * itself; over UDP the server's host reports it only in answer to a packet.
  */
 public final class Heartbeat {
     /**

@@ -96,7 +96,7 @@ public final class OmniRelayServer implements AutoCloseable {
         return grpc.port();
     }
 
-    /** The state that {@code grpc.health.v1} tells; SERVING for the empty service name from the start. */
+    /** The state that {@code grpc.health.v1} reports; SERVING for the empty service name from the start. */
     public HealthStatusManager health() {
         return health;
     }
@@ -150,7 +150,7 @@ public final class OmniRelayServer implements AutoCloseable {
     }
 
     /**
-     * Stops: no new connections; callers are told (GOAWAY, {@code Connection: close}, NOT_SERVING); calls under
+     * Stops: no new connections; callers are notified (GOAWAY, {@code Connection: close}, NOT_SERVING); calls under
      * way may finish; what is left at the deadline is cut. Idempotent.
      *
      * @return true if nothing had to be cut
@@ -284,13 +284,13 @@ public final class OmniRelayServer implements AutoCloseable {
             return this;
         }
 
-        /** Default: nobody is told. */
+        /** Default: events are not reported. */
         public Builder events(TransportEvents value) {
             this.events = value;
             return this;
         }
 
-        /** Stands before gRPC reflection. Default: nothing does, whoever connects may list the services. */
+        /** Stands before gRPC reflection. Default: nothing does, and any client may list the services. */
         public Builder reflectionGuard(ServerInterceptor value) {
             this.reflectionGuard.add(value);
             return this;

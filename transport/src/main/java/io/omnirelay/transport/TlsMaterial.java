@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who we are and whom we trust, as PEM text. Immutable.
+ * Our certificate, its key and the CAs that we trust, as PEM text. Immutable.
  *
  * <p>A server needs a certificate and key; its trusted CA, if any, is the one that client certificates must
  * chain to. A client needs a trusted CA; its certificate and key are optional.

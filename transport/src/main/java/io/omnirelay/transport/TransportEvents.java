@@ -4,7 +4,7 @@ import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import java.net.SocketAddress;
 
 /**
- * What the transport tells whoever counts: connections and finished requests.
+ * The events that the transport reports for metrics: connections and finished requests.
  *
  * <p>Thread: called on I/O threads and on executor threads, several at once; must not block and must not
  * throw.
@@ -16,7 +16,7 @@ public interface TransportEvents {
     /** TLS and ALPN are done. */
     default void connectionOpened(Protocol protocol, SocketAddress remote) {}
 
-    /** A connection that was told opened is gone. */
+    /** A connection that was reported as opened is gone. */
     default void connectionClosed(Protocol protocol, SocketAddress remote) {}
 
     /**

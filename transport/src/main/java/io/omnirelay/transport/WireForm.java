@@ -11,7 +11,7 @@ import java.io.IOException;
 
 /**
  * Answers that a service gives half encoded: fields of theirs, as bytes, among those that the message does not know.
- * Written as protobuf they are like any other; whoever looks into them takes the whole first.
+ * Written as protobuf they are like any other; code that inspects them takes the whole first.
  */
 public final class WireForm {
     private WireForm() {}

@@ -47,7 +47,7 @@ class Http2FloodTest {
     }
 
     /** The bystander is served, and still on its first connection. */
-    private void nobodyElseIsHurt() throws Exception {
+    private void nobodyElseIsAffected() throws Exception {
         bystander.awaitCalls();
         assertThat(library.connections.stream().filter("opened http2"::equals)).hasSize(2);
         assertThat(library.connections.stream().filter("closed http2"::equals)).hasSizeLessThan(2);
@@ -89,7 +89,7 @@ class Http2FloodTest {
             }
             assertThat(attacker.readGoAway()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM);
             Await.until(() -> library.connections.contains("closed http2"));
-            nobodyElseIsHurt();
+            nobodyElseIsAffected();
         }
     }
 
@@ -104,7 +104,7 @@ class Http2FloodTest {
         try (RawHttp2 attacker = new RawHttp2(library.server.httpsPort())) {
             assertThat(attacker.flood(many, ENOUGH)).as("closed by the server").isTrue();
             Await.until(() -> library.connections.contains("closed http2"));
-            nobodyElseIsHurt();
+            nobodyElseIsAffected();
         }
     }
 
@@ -116,7 +116,7 @@ class Http2FloodTest {
 
             assertThat(attacker.readGoAway()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM);
             Await.until(() -> library.connections.contains("closed http2"));
-            nobodyElseIsHurt();
+            nobodyElseIsAffected();
         }
     }
 
@@ -130,7 +130,7 @@ class Http2FloodTest {
 
             assertThat(attacker.readGoAway()).isEqualTo(RawHttp2.ENHANCE_YOUR_CALM);
             Await.until(() -> library.connections.contains("closed http2"));
-            nobodyElseIsHurt();
+            nobodyElseIsAffected();
         }
     }
 }

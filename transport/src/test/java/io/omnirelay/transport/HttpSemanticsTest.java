@@ -93,7 +93,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void headOfAStream_endsAtOnce_andTheServiceIsTold() throws Exception {
+    void headOfAStream_endsAtOnce_andTheServiceIsNotified() throws Exception {
         try (SSLSocket socket = RawHttp.connect(library.server.httpsPort())) {
             RawHttp.send(socket, "HEAD /library/books:watch?count=1&then=never HTTP/1.1\r\n" + HOST + "\r\n");
             String head = RawHttp.readUntil(socket, "\r\n\r\n");

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Errors, deadlines and cancellation as REST tells of them. */
+/** Errors, deadlines and cancellation as REST reports them. */
 class RestErrorsTest {
     private final LibraryFixture library = new LibraryFixture(TransportLimits.builder()
             .requestTimeoutMax(Duration.ofSeconds(30))
@@ -110,7 +110,7 @@ class RestErrorsTest {
 
     @ParameterizedTest
     @CsvSource({"x-meshkit-timeout, 1s", "grpc-timeout, 1S"})
-    void deadline_passes_isToldAndTheServiceIsCancelled(String header, String value) throws Exception {
+    void deadline_passes_isReportedAndTheServiceIsCancelled(String header, String value) throws Exception {
         HttpResponse<String> response = client.send(
                 request("{\"what\":\"never\"}").header(header, value).build(), BodyHandlers.ofString());
 
@@ -169,7 +169,7 @@ class RestErrorsTest {
     }
 
     @Test
-    void summary_tellsOfEveryRequest() throws Exception {
+    void summary_reportsEveryRequest() throws Exception {
         behave("{\"what\":\"caller\"}");
         client.send(
                 HttpRequest.newBuilder(URI.create("https://localhost:" + library.server.httpsPort() + "/nothing"))

@@ -80,7 +80,7 @@ class ServerLifecycleTest {
 
     @ParameterizedTest
     @EnumSource(names = {"HTTP_1_1", "HTTP_2"})
-    void shutdown_callUnderWay_mayFinish(HttpClient.Version version) throws Exception {
+    void shutdown_callInFlight_mayFinish(HttpClient.Version version) throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
             int port = library.server.httpsPort();
             CompletableFuture<HttpResponse<String>> response =
@@ -187,7 +187,7 @@ class ServerLifecycleTest {
     }
 
     @Test
-    void connections_areTold() throws Exception {
+    void connections_areReported() throws Exception {
         try (LibraryFixture library = new LibraryFixture()) {
             RawHttp.exchange(library.server.httpsPort(), RawHttp.get("/healthz"));
             Await.until(() -> library.connections.contains("closed http1.1"));

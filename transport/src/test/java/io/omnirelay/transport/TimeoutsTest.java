@@ -104,7 +104,7 @@ class TimeoutsTest {
             try (SSLSocket socket = RawHttp.connect(library.server.httpsPort())) {
                 assertThat(RawHttp.readAll(socket)).isEmpty();
             }
-            // Who is slow on a busy machine is taken for idle before it has asked: then once more.
+            // A client that is slow on a busy machine is taken for idle before it has asked: then once more.
             Await.until(() -> {
                 try (SSLSocket socket = RawHttp.connect(library.server.httpsPort())) {
                     RawHttp.send(socket, "GET /healthz HTTP/1.1\r\nHost: localhost\r\n\r\n");
@@ -130,7 +130,7 @@ class TimeoutsTest {
     }
 
     @Test
-    void connection_withACallUnderWay_isNotIdle() throws Exception {
+    void connection_withACallInFlight_isNotIdle() throws Exception {
         try (LibraryFixture library = library(limits -> limits.idleTimeout(Duration.ofSeconds(1)))) {
             CompletableFuture<HttpResponse<String>> response = client.sendAsync(
                     HttpRequest.newBuilder(uri(library, "/library:behave"))

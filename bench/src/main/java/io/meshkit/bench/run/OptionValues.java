@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 
-/** Reads and checks the options of a command; what does not fit is told by the option's name. */
+/** Reads and checks the options of a command; an invalid value is reported with the option's name. */
 final class OptionValues {
     private final CommandSpec spec;
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One client of one system, with the keys of one data set. Thread-safe.
  *
- * <p>Futures give how often the client has tried again by itself, 0 where it does not tell.
+ * <p>Futures give how often the client has tried again by itself, 0 where it does not report that.
  */
 public interface Driver extends AutoCloseable {
     /** How many records {@link Work#LIST} fetches, in pages of {@link #PAGE_SIZE}. */
@@ -54,7 +54,7 @@ public interface Driver extends AutoCloseable {
     /**
      * Follows the changes of all keys from now on, apart from every other watch.
      *
-     * @param onKey told the key of each delivered change, in order, one at a time
+     * @param onKey receives the key of each delivered change, in order, one at a time
      * @return completes when the watch is set up; closing ends it
      */
     CompletableFuture<AutoCloseable> watch(IntConsumer onKey);

@@ -52,7 +52,7 @@ final class MeshKitQuorum extends Contender {
         }
     }
 
-    /** That of a node that keeps what it has, whatever its first start was told. */
+    /** That of a node that keeps what it has, whatever its first start was given. */
     private static List<String> commandLine(long pid) throws IOException {
         List<String> command = new ArrayList<>();
         for (String argument : Files.readString(Path.of("/proc", Long.toString(pid), "cmdline"), StandardCharsets.UTF_8)

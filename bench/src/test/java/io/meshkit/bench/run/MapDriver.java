@@ -23,7 +23,7 @@ public class MapDriver implements Driver {
     public final List<IntConsumer> watches = new CopyOnWriteArrayList<>();
     /** What the puts fail with, in this order, before they succeed. */
     public final List<RuntimeException> failures = new ArrayList<>();
-    /** A key whose changes no watch is told of. */
+    /** A key whose changes no watch receives. */
     public int silentKey = -1;
     /** How many keys a step of a fill may have. */
     public int putAllMax = 1;

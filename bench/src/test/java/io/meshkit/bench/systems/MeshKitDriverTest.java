@@ -7,7 +7,7 @@ import io.meshkit.v1.TransactRequest;
 import org.junit.jupiter.api.Test;
 
 class MeshKitDriverTest {
-    /** Half of what a server takes unless it is told otherwise. */
+    /** Half of what a server takes by default. */
     private static final int REQUEST_BYTES = 512 << 10;
 
     @Test

@@ -2,7 +2,9 @@ package io.meshkit.spring;
 
 import io.meshkit.client.MeshKitClientBuilder;
 
-/** A bean of this type completes what the properties say of the client, for example with a listener to calls. */
+/**
+ * A bean of this type customizes the client after the properties have been applied, for example to add a call listener.
+ */
 @FunctionalInterface
 public interface MeshKitClientCustomizer {
     void customize(MeshKitClientBuilder builder);

@@ -10,8 +10,8 @@ import org.springframework.context.SmartLifecycle;
 import org.springframework.core.env.Environment;
 
 /**
- * Registers the application once its web server listens, and takes its leave before that stops. An application asks it for
- * its registration, to change what others know of it. Thread-safe.
+ * Registers the application once its web server listens, and leaves the mesh before the web server stops. An
+ * application can get its registration from this bean to update its peer record. Thread-safe.
  */
 public final class MeshKitRegistration implements SmartLifecycle {
     private final MeshKitClient client;

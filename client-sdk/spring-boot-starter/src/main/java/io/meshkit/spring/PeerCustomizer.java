@@ -2,7 +2,7 @@ package io.meshkit.spring;
 
 import io.meshkit.v1.Peer;
 
-/** A bean of this type completes how the application describes itself, for example with a second endpoint. */
+/** A bean of this type customizes the application's peer record, for example to add a second endpoint. */
 @FunctionalInterface
 public interface PeerCustomizer {
     /** Called each time the application registers, once its web server listens. */

@@ -105,7 +105,7 @@ class ApplicationTest {
     }
 
     @Test
-    void health_tellsWhetherCallsGoThrough() throws Exception {
+    void health_reportsWhetherCallsGoThrough() throws Exception {
         try (ConfigurableApplicationContext context = run("--meshkit.registration.id=orders-1")) {
             ServiceRegistration registration =
                     context.getBean(MeshKitRegistration.class).current().orElseThrow();

@@ -153,7 +153,7 @@ class MeshKitAutoConfigurationTest {
     }
 
     @Test
-    void caThatIsNone_isToldWithWhatToDo() throws IOException {
+    void caThatIsNone_isReportedWithWhatToDo() throws IOException {
         Path ca = Files.writeString(directory.resolve("other.pem"), "none");
         application
                 .withPropertyValues("meshkit.context=" + node.context, "meshkit.ca=" + ca)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
  * TestRegistry} and a {@link io.meshkit.client.MeshKitClient}.
  *
  * <p>All such classes of a JVM share one registry, so that only the first waits for a start; tests that run in parallel take
- * turns. Whoever needs one for himself starts a {@link TestRegistry}.
+ * turns. A test that needs its own starts a {@link TestRegistry}.
  */
 @Documented
 @Inherited

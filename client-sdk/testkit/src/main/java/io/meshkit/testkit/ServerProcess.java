@@ -134,7 +134,7 @@ final class ServerProcess implements AutoCloseable {
             throw failed("has not answered for " + ANSWER_SECONDS + " s", null);
         }
         if (!answer.equals(wanted)) {
-            // Whoever asks again is to be told the same.
+            // A later caller must get the same answer.
             if (answer.equals(ENDED)) {
                 answers.offer(ENDED);
             }
@@ -170,7 +170,7 @@ final class ServerProcess implements AutoCloseable {
             if (answer == null) {
                 process.destroyForcibly();
             } else {
-                // Also whoever asks after this.
+                // This also holds for later callers.
                 answers.offer(ENDED);
             }
         } catch (InterruptedException e) {

@@ -20,7 +20,7 @@ import java.util.UUID;
  * What a JVM has found out about the server's classes, kept for later starts: half of the time of a start.
  *
  * <p>The first server of a JDK records it, and writes it when it has ended, which takes its JVM some seconds more. As long as
- * it does so, it holds a lock: whoever starts the next one, and gets the lock, finds the cache complete.
+ * it does so, it holds a lock: a process that starts the next one, and gets the lock, finds the cache complete.
  *
  * @param directory of the caches, which belong to one class path
  * @param name      of the JDK's
@@ -32,7 +32,7 @@ record StartCache(Path directory, String name) {
     /** Without a lock's being taken for so long, nobody will. */
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
 
-    /** What a JVM says that cannot use one is no news to whoever tests. */
+    /** What a JVM says that cannot use one is of no interest to a test. */
     private static final List<String> QUIET =
             List.of("-XX:+IgnoreUnrecognizedVMOptions", "-Xlog:aot=off", "-Xlog:cds=off");
 

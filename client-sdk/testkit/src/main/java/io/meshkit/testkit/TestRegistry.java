@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * #clientYaml()}, as they reach a quorum.
  *
  * <p>It runs in a process of its own, on loopback, which ends with this JVM at the latest. Thread: any number; what it is
- * told is done in turn.
+ * asked is done in turn.
  */
 public final class TestRegistry implements AutoCloseable {
     /** Machines that run tests are busy. */
@@ -75,15 +75,16 @@ public final class TestRegistry implements AutoCloseable {
     }
 
     /**
-     * Back to an empty registry, in which only the administrator is left. Clients stay connected; to their watches and leases
-     * it is as if all that there was had been removed.
+     * Resets the registry to empty, apart from the administrator. Clients stay connected; their watches and leases
+     * behave as if every record had been deleted.
      */
     public void reset() {
         process.order("reset");
     }
 
     /**
-     * Lets so much time pass at once in the registry, in which no lease was kept alive: what would have ended by then, ends.
+     * Advances the registry's time at once, as if no keep-alive had been sent meanwhile. Whatever is due to expire by
+     * then expires.
      *
      * @param time to the millisecond
      */
@@ -94,7 +95,7 @@ public final class TestRegistry implements AutoCloseable {
         process.order("advance " + time.toMillis());
     }
 
-    /** Takes the registry away: connections break, and new ones are refused. It keeps what it holds. */
+    /** Stops serving: connections break, and new ones are refused. The registry keeps its data. */
     public void stop() {
         process.order("stop");
     }

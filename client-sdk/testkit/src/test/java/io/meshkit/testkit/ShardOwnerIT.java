@@ -33,7 +33,7 @@ class ShardOwnerIT {
     private static final int SHARDS = 40;
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
 
-    /** What a process was told. */
+    /** What a process was notified of. */
     static final class Told implements ShardHandler {
         private final BlockingQueue<OwnedShard> got = new LinkedBlockingQueue<>();
         private final BlockingQueue<OwnedShard> lost = new LinkedBlockingQueue<>();

@@ -35,7 +35,7 @@ public final class FirstConnection {
     private FirstConnection() {}
 
     /**
-     * Loads it and connects to nobody. What fails here would fail again, and be told, when a connection is made.
+     * Loads it and connects to nobody. What fails here would fail again, and be reported, when a connection is made.
      *
      * @return whether all of it could be loaded
      */

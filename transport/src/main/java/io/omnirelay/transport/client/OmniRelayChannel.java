@@ -103,7 +103,7 @@ public final class OmniRelayChannel {
         }
 
         /**
-         * Makes the channel; it connects at the first call. Who made it shuts it down.
+         * Makes the channel; it connects at the first call. Its creator must shut it down.
          *
          * @throws IllegalArgumentException if the TLS material does not hold
          */

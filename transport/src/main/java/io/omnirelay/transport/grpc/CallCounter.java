@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Tells of every finished gRPC call. */
+/** Reports every finished gRPC call. */
 final class CallCounter extends ServerStreamTracer.Factory {
     private final Set<String> methods;
     private final TransportEvents events;

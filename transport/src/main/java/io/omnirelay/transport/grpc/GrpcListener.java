@@ -138,7 +138,7 @@ public final class GrpcListener {
         return server.getPort();
     }
 
-    /** Takes no new connections and calls; tells the callers by GOAWAY. */
+    /** Takes no new connections and calls; notifies the callers by GOAWAY. */
     public void drain() {
         server.shutdown();
     }

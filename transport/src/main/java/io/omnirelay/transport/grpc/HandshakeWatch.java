@@ -10,7 +10,7 @@ import io.omnirelay.transport.http.PlainHttp;
 import io.omnirelay.transport.tls.TlsFailures;
 
 /**
- * Tells of failed handshakes on connections whose pipeline is grpc-java's own. Sits on the listening channel, and puts
+ * Reports failed handshakes on connections whose pipeline is grpc-java's own. Sits on the listening channel, and puts
  * itself before everything on the accepted ones, until their first bytes come.
  */
 @Sharable

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpStatusClass;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells callers on TCP that HTTP/3 is to be had, with header {@code alt-svc} on every final response (RFC 7838).
+ * Tells callers on TCP that HTTP/3 is available, with header {@code alt-svc} on every final response (RFC 7838).
  * Silent until {@link #advertise}, and again after {@link #withdraw}. Thread: any.
  */
 @Sharable

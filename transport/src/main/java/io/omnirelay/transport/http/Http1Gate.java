@@ -69,7 +69,7 @@ final class Http1Gate extends ChannelDuplexHandler {
         }
     }
 
-    /** No further requests: closes now, or after the answer that is under way. Event loop only. */
+    /** No further requests: closes now, or after the answer that is in flight. Event loop only. */
     void drain(ChannelHandlerContext ctx) {
         draining = true;
         if (!answering) {

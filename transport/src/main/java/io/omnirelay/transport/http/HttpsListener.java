@@ -125,7 +125,7 @@ public final class HttpsListener {
             long left = Math.max(0, deadline - System.nanoTime());
             if (!connection.closeFuture().await(left, TimeUnit.NANOSECONDS)) {
                 clean = false;
-                // Not close(): HTTP/2 would wait for its streams again. This tells the handlers, but asks none.
+                // Not close(): HTTP/2 would wait for its streams again. This notifies the handlers, but asks none.
                 connection.eventLoop().execute(() -> connection.unsafe().close(connection.newPromise()));
                 connection.closeFuture().await(CUT_WITHIN.toNanos(), TimeUnit.NANOSECONDS);
             }

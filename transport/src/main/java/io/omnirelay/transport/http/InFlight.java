@@ -39,7 +39,7 @@ public final class InFlight {
         return count.get();
     }
 
-    /** What a request is told for which there is no room. @param what for example: too many requests are in flight */
+    /** The error for a request for which there is no room. @param what for example: too many requests are in flight */
     public static RegistryException overloaded(String what) {
         return new RegistryException(RegistryException.detail(
                         ErrorCode.OVERLOADED, what, "try again after the delay, with fewer requests at a time")

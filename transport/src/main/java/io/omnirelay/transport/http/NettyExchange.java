@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An exchange on a Netty pipeline of {@code HttpObject}s.
  *
- * <p>All writes happen on the channel's event loop in the order of the calls. Whoever does not take an answer
+ * <p>All writes happen on the channel's event loop in the order of the calls. A caller that does not take an answer
  * within the write timeout, or lets too much of a stream pile up, loses the stream: no answer waits for ever.
  */
 final class NettyExchange implements Exchange {

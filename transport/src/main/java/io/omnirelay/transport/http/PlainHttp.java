@@ -14,8 +14,8 @@ import java.util.Date;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells who speaks plain HTTP to a port of TLS what is wrong, before TLS refuses the connection. Stands first on an
- * accepted connection, and steps aside when its first bytes are anything else.
+ * Tells a client that sends plain HTTP to a TLS port what is wrong, before TLS refuses the connection. Stands first on
+ * an accepted connection, and steps aside when its first bytes are anything else.
  *
  * <p>One for each connection.
  */
@@ -43,7 +43,7 @@ public final class PlainHttp extends ChannelDuplexHandler {
         } else {
             ctx.pipeline().remove(this);
         }
-        // TLS sees for itself, and says so to whoever counts refusals.
+        // TLS sees for itself, and reports it to the counter of refusals.
         ctx.fireChannelRead(msg);
     }
 

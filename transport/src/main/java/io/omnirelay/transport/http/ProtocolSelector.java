@@ -121,7 +121,7 @@ final class ProtocolSelector extends ApplicationProtocolNegotiationHandler {
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
         if (event instanceof SslHandshakeCompletionEvent handshake && !handshake.isSuccess()) {
             Refusal refusal = TlsFailures.refusal(handshake.cause());
-            // Who leaves without a word has only looked whether the port is open, as health checks and the SDK do.
+            // A client that sends nothing has only checked whether the port is open, as health checks and the SDK do.
             if (refusal == Refusal.TIMEOUT || !PlainHttp.isSilent(ctx.pipeline())) {
                 events.connectionRefused(ctx.channel().remoteAddress(), refusal, TlsFailures.detail(handshake.cause()));
             }
@@ -131,7 +131,7 @@ final class ProtocolSelector extends ApplicationProtocolNegotiationHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // No TLS, or an aborted one: nothing that a log could help with; the event has told of it.
+        // No TLS, or an aborted one: nothing that a log could help with; the event has reported it.
         ctx.close();
     }
 }

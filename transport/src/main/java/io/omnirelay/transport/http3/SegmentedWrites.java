@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Gives the kernel many packets of a connection as one (UDP_SEGMENT), which it cuts apart as late as it can.
  *
- * <p>Some network devices refuse that, and only a write tells. After a failed one, packets go one by one, and QUIC sends
- * again what was lost. Thread: the socket's.
+ * <p>Some network devices refuse that, and only a write reveals it. After a failed one, packets go one by one, and QUIC
+ * sends again what was lost. Thread: the socket's.
  */
 final class SegmentedWrites extends ChannelOutboundHandlerAdapter implements SegmentedDatagramPacketAllocator {
     private static final Logger LOG = LoggerFactory.getLogger(SegmentedWrites.class);

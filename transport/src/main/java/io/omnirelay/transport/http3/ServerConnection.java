@@ -198,7 +198,7 @@ final class ServerConnection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes now, whatever is under way. */
+    /** Closes now, whatever is in flight. */
     void close() {
         channel.close(true, Http3ErrorCode.H3_NO_ERROR.code(), Unpooled.EMPTY_BUFFER);
     }

@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds streams whose receiver has sent STOP_SENDING.
  *
- * <p>A caller that has sent its whole request can break off in no other way, and Netty tells only to a write that
+ * <p>A caller that has sent its whole request can break off in no other way, and Netty reports it only to a write that
  * happens before the reset is acknowledged, within one round trip; after that even writes wait for ever. What
  * Netty knows is the stream's capacity, an error from then on, by a method that is not public. If a later Netty
  * has it no more, such callers are noticed only by the deadline of their call; the conformance suite says so.
@@ -37,7 +37,7 @@ final class StoppedStreams {
         return !supported || capacity(connection, streamId) < DONE;
     }
 
-    /** Bytes, or an error below {@link #DONE}; 0 where that cannot be told. */
+    /** Bytes, or an error below {@link #DONE}; 0 where that cannot be determined. */
     private long capacity(QuicChannel connection, long streamId) {
         if (method == null && supported) {
             method = find(connection.getClass());

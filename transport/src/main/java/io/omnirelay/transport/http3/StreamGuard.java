@@ -16,7 +16,7 @@ final class StreamGuard extends ChannelDuplexHandler {
     private final Runnable brokenOff;
     private boolean told;
 
-    /** @param brokenOff run once if the stream ends before its answer is complete, whoever ends it */
+    /** @param brokenOff run once if the stream ends before its answer is complete, whichever side ends it */
     StreamGuard(Runnable brokenOff) {
         this.brokenOff = brokenOff;
     }
@@ -27,7 +27,7 @@ final class StreamGuard extends ChannelDuplexHandler {
         if (stream.isActive()) {
             boolean answered = stream.isOutputShutdown();
             if (!answered) {
-                tell();
+                report();
                 stream.shutdownOutput(Http3ErrorCode.H3_INTERNAL_ERROR.code());
             }
             if (!stream.isInputShutdown()) {
@@ -42,7 +42,7 @@ final class StreamGuard extends ChannelDuplexHandler {
         if (cause instanceof QuicException) {
             // Netty's codec would keep it to itself.
             if (!((QuicStreamChannel) ctx.channel()).isOutputShutdown()) {
-                tell();
+                report();
             }
             close(ctx, ctx.newPromise());
         } else {
@@ -50,7 +50,7 @@ final class StreamGuard extends ChannelDuplexHandler {
         }
     }
 
-    private void tell() {
+    private void report() {
         if (!told) {
             told = true;
             brokenOff.run();

@@ -108,7 +108,7 @@ public final class ProtoJson {
     }
 
     /**
-     * As {@link #parse}, and tells which fields the document names: an update mask.
+     * As {@link #parse}, and returns which fields the document names: an update mask.
      *
      * @return paths in proto notation, in order of appearance. A field {@code meta}, the header that records
      *     have in common, is named by its members ({@code meta.labels}); every other message as a whole.

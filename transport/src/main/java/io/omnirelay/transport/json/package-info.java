@@ -1,5 +1,5 @@
 /**
- * Proto3 JSON, driven by descriptors. Called by the REST binding and by whoever prints messages to people.
+ * Proto3 JSON, driven by descriptors. Called by the REST binding and by code that prints messages for people.
  * Knows no message type but the well-known ones.
  */
 @NullMarked

@@ -11,12 +11,12 @@ import java.util.Locale;
 import java.util.stream.IntStream;
 
 /**
- * One HTTP method and path of a verb, as OpenAPI names them.
+ * One HTTP method and path of an RPC, as OpenAPI names them.
  *
- * @param index 0 for the verb's first binding, then 1, 2, … for its additional ones
+ * @param index 0 for the RPC's first binding, then 1, 2, … for its additional ones
  */
 record Binding(MethodDescriptor verb, int index, HttpBinding http) {
-    /** The bindings of a verb; none if it has no annotation, or takes a stream, which REST cannot give. */
+    /** The bindings of an RPC; none if it has no annotation, or takes a stream, which REST cannot give. */
     static List<Binding> of(MethodDescriptor verb) {
         List<HttpBinding> bindings = verb.isClientStreaming() ? List.of() : HttpBinding.of(verb);
         return IntStream.range(0, bindings.size())
@@ -24,7 +24,7 @@ record Binding(MethodDescriptor verb, int index, HttpBinding http) {
                 .toList();
     }
 
-    /** {@code PeerService_CordonPeer}; further bindings of the same verb count on: {@code …_2}. */
+    /** {@code PeerService_CordonPeer}; further bindings of the same RPC count on: {@code …_2}. */
     String operationId() {
         String id = verb.getService().getName() + "_" + verb.getName();
         return index == 0 ? id : id + "_" + (index + 1);

@@ -22,7 +22,7 @@ record Comments(Map<String, String> byName) {
         return own.isEmpty() ? byName.getOrDefault(service.getFile().getName(), "") : own;
     }
 
-    /** What a verb does, in one line: the first sentence of its comment, else its name as words. */
+    /** What an RPC does, in one line: the first sentence of its comment, else its name as words. */
     String summary(MethodDescriptor method) {
         String comment = of(method);
         if (comment.isEmpty()) {
@@ -34,7 +34,7 @@ record Comments(Map<String, String> byName) {
         return sentence.endsWith(".") ? sentence.substring(0, sentence.length() - 1) : sentence;
     }
 
-    /** The comment of a verb and that of its request, where its rules stand. */
+    /** The comment of an RPC and that of its request, where its rules stand. */
     String ofMethod(MethodDescriptor method) {
         return join(of(method), of(method.getInputType()));
     }

@@ -49,10 +49,10 @@ public final class OpenApi {
      * The document. Its order rests on names only, not on that of the services.
      *
      * @param version  of the software that serves the services
-     * @param services verbs without a {@code google.api.http} annotation are left out
+     * @param services RPCs without a {@code google.api.http} annotation are left out
      * @param comments full name → comment, as {@link ProtoComments} reads them; may be empty
      * @return UTF-8 JSON
-     * @throws IllegalArgumentException if an annotation cannot be served: two verbs on the same method and path, a
+     * @throws IllegalArgumentException if an annotation cannot be served: two RPCs on the same method and path, a
      *     field that the request does not have, a method or path that OpenAPI cannot express
      */
     public static byte[] document(

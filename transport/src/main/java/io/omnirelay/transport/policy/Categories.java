@@ -17,7 +17,7 @@ public final class Categories {
     /** The services of the contract. */
     public static final String CONTROL_PLANE = "control-plane";
 
-    /** What tells about a node: metrics, health in detail, transport statistics, the description of the contract. */
+    /** What reports on a node: metrics, health in detail, transport statistics, the description of the contract. */
     public static final String DIAGNOSTICS = "diagnostics";
 
     /** Among the members of a quorum; no exception is possible. */

@@ -39,7 +39,7 @@ public final class DowngradeLog {
      * @param timeMs  Unix ms
      * @param reason  one of {@link io.omnirelay.transport.DowngradeHeader#all()}
      * @param refused the policy refused the call
-     * @param remote  who made the call that the event tells of
+     * @param remote  who made the call that the event describes
      * @param calls   ≥ 1: this one, and those of its kind since the event before
      */
     public record Event(

@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds every call to the policy in force, and tells of it. Stands before authentication: a transport that is forbidden
+ * Holds every call to the policy in force, and reports it. Stands before authentication: a transport that is forbidden
  * is forbidden to everybody. Thread: any number.
  */
 public final class PolicyGate implements ServerInterceptor {
@@ -122,7 +122,7 @@ public final class PolicyGate implements ServerInterceptor {
         return remote instanceof InetSocketAddress inet ? inet.getHostString() : "unknown";
     }
 
-    /** Tells the end of a call once. */
+    /** Reports the end of a call once. */
     private final class Ending<Q> extends SimpleForwardingServerCallListener<Q> {
         private final Way way;
         private final AtomicBoolean ended = new AtomicBoolean();

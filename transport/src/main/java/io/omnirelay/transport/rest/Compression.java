@@ -13,7 +13,7 @@ import java.util.zip.GZIPOutputStream;
 /**
  * Gzips an answer whose caller asks for it, where that is worth it.
  *
- * <p>For answers of reads only: one of a mutation can hold a new secret, whose length would tell of it beside text that
+ * <p>For answers of reads only: one of a mutation can hold a new secret, whose length would reveal it beside text that
  * an attacker chooses.
  */
 final class Compression {

@@ -31,7 +31,7 @@ final class EntityTags {
 
     /**
      * The tag that the caller has already, of an answer in this media type; null if it has none. Compared weakly, by
-     * If-None-Match, RFC 9110 §13.1.2. Either coding will do: whoever has one needs no other.
+     * If-None-Match, RFC 9110 §13.1.2. Either coding will do: a client that has one needs no other.
      */
     static @Nullable String known(HttpHeaders request, String etag, boolean protobuf) {
         List<String> ours = List.of(variant(etag, protobuf, false), variant(etag, protobuf, true));

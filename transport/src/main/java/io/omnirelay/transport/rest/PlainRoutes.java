@@ -40,7 +40,7 @@ final class PlainRoutes {
         try {
             return byPath.get(Percent.decode(path, false));
         } catch (IllegalArgumentException e) {
-            return null; // Whoever looks further says what is wrong with it.
+            return null; // The next router says what is wrong with it.
         }
     }
 

@@ -243,7 +243,7 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
                 context.run(task);
             } catch (RuntimeException | Error e) {
                 if (cancelled) {
-                    // A service that goes on after its caller has gone is told so by an exception.
+                    // A service that goes on after its caller has gone gets an exception.
                     LOG.debug("{} failed after the call was cancelled", getMethodDescriptor().getFullMethodName(), e);
                 } else {
                     LOG.error("{} failed unexpectedly", getMethodDescriptor().getFullMethodName(), e);

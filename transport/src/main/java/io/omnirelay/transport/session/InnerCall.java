@@ -47,7 +47,10 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
     private boolean headersSent;
     private @Nullable ByteString payload;
 
-    /** Guarded by this: the listener is told of the end when the task is over, or by whoever ends the call then. */
+    /**
+     * Guarded by this: the listener is notified of the end when the task is over, or by the thread that ends the call
+     * then.
+     */
     private ServerCall.@Nullable Listener<Q> idle;
 
     private boolean ended;
@@ -127,7 +130,7 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
                 return;
             }
         }
-        tell(listener);
+        notifyListener(listener);
     }
 
     /** The call is over; the task may not be. */
@@ -141,11 +144,11 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
             listener = idle;
         }
         if (listener != null) {
-            tell(listener);
+            notifyListener(listener);
         }
     }
 
-    private void tell(ServerCall.Listener<Q> listener) {
+    private void notifyListener(ServerCall.Listener<Q> listener) {
         try {
             if (cancelled) {
                 listener.onCancel();

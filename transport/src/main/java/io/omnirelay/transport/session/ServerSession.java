@@ -71,7 +71,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     private int asked;
 
     private boolean draining;
-    private boolean drainTold;
+    private boolean drainAnnounced;
     private boolean halfClosed;
     private boolean over;
 
@@ -116,7 +116,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             }
         }
         frame.getCancelsList().forEach(this::cancel);
-        // Whoever is answered first must not send that alone while the others are about to be.
+        // The call that is answered first must not send that alone while the others are about to be.
         boolean holding = frame.getCallsCount() > 1 && mayWrite(true);
         int taken = 0;
         for (SessionCall call : frame.getCallsList()) {
@@ -213,7 +213,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
 
     /** Counts the call in, unless this says why not. */
     private @Nullable RegistryException refusedAtTheDoor() {
-        int underWay;
+        int inFlight;
         synchronized (this) {
             if (draining) {
                 return new RegistryException(
@@ -221,9 +221,9 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
                                 .setApplied(Applied.APPLIED_NO)
                                 .build());
             }
-            underWay = calls.size();
+            inFlight = calls.size();
         }
-        if (underWay >= limits.sessionCallsMax()) {
+        if (inFlight >= limits.sessionCallsMax()) {
             return overloaded(
                     "More than " + limits.sessionCallsMax() + " calls are in flight on the session (sessionCallsMax)");
         }
@@ -341,12 +341,12 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     }
 
     private boolean hasWork() {
-        return (!unsent.isEmpty() && stream.isReady()) || (draining && !drainTold) || isDone();
+        return (!unsent.isEmpty() && stream.isReady()) || (draining && !drainAnnounced) || isDone();
     }
 
     /** Everything is answered and nothing more will come, or be taken. */
     private boolean isDone() {
-        return (halfClosed || drainTold) && calls.isEmpty() && unsent.isEmpty();
+        return (halfClosed || drainAnnounced) && calls.isEmpty() && unsent.isEmpty();
     }
 
     private void writeAll() {
@@ -359,8 +359,8 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
                     return;
                 }
                 SessionFrame.Builder builder = SessionFrame.newBuilder();
-                if (draining && !drainTold) {
-                    drainTold = true;
+                if (draining && !drainAnnounced) {
+                    drainAnnounced = true;
                     builder.setDraining(true);
                 }
                 takeAnswers(builder);
@@ -397,7 +397,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
 
     // --- the end
 
-    /** The server stops: takes no new calls, ends when those under way are answered. */
+    /** The server stops: takes no new calls, ends when those in flight are answered. */
     void drain() {
         synchronized (this) {
             draining = true;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A key manager and a trust manager for a library that makes its TLS contexts only once: they ask for what is current
- * at every handshake. For mutual TLS among equals; the names of trusted CAs are not told to the other side, because
- * those would be told for ever. Thread: any.
+ * at every handshake. For mutual TLS among equals; the names of trusted CAs are not sent to the other side, because
+ * those would be sent for ever. Thread: any.
  */
 public final class ReloadableManagers {
     private record Pair(OneKey keys, X509ExtendedTrustManager trust) {}

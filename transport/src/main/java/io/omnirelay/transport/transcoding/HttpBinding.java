@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One HTTP method and path of a verb, and which fields of the request they give.
+ * One HTTP method and path of an RPC, and which fields of the request they give.
  *
  * @param method      {@code GET}, {@code PUT}, {@code POST}, {@code PATCH} or {@code DELETE}
  * @param body        {@code *}, a field of the request, or empty for none
@@ -30,7 +30,7 @@ public record HttpBinding(
     private static final String WHOLE_REQUEST = "*";
 
     /**
-     * The bindings of a verb: that of its annotation, then the additional ones; none if it has no annotation.
+     * The bindings of an RPC: that of its annotation, then the additional ones; none if it has no annotation.
      *
      * @throws IllegalArgumentException if the annotation uses what is not served
      */

@@ -1,5 +1,5 @@
 /**
- * How the annotations of a verb map HTTP to its request: {@code google.api.http} for method, path, query and body,
+ * How the annotations of an RPC map HTTP to its request: {@code google.api.http} for method, path, query and body,
  * {@code meshkit.v1.header} for headers. The binding that serves calls and the OpenAPI document both ask here, so that
  * the document says what is served.
  *

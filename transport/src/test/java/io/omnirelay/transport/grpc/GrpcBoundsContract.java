@@ -61,7 +61,7 @@ interface GrpcBoundsContract extends GrpcUnderTest {
     }
 
     @Test
-    default void cancelWholeRequestSent_serverIsTold() throws Exception {
+    default void cancelWholeRequestSent_serverIsNotified() throws Exception {
         fixture().cancelled.clear();
         int before = fixture().hanging.get();
         ClientCall<SimpleRequest, SimpleResponse> call =
@@ -167,7 +167,7 @@ interface GrpcBoundsContract extends GrpcUnderTest {
         assertThat(settled).isLessThan(8 << 20);
         assertThat(events).isEmpty();
 
-        // Whoever reads on gets more than was held back.
+        // A client that reads on gets more than was held back.
         int more = (int) (settled / 10_000) + 100;
         call.get().request(more);
         for (int i = 0; i < more; i++) {

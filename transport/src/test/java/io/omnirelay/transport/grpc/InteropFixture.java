@@ -53,7 +53,7 @@ public final class InteropFixture implements AutoCloseable {
     static final Context.Key<String> CALLER = Context.key("caller");
     static final Context.Key<String> TRANSPORT = Context.key("transport");
 
-    /** One entry for each call whose cancellation the service was told. */
+    /** One entry for each call whose cancellation the service saw. */
     public final BlockingQueue<String> cancelled = new LinkedBlockingQueue<>();
 
     public final Queue<TransportEvents.RequestSummary> summaries = new ConcurrentLinkedQueue<>();
@@ -97,7 +97,7 @@ public final class InteropFixture implements AutoCloseable {
         }
     }
 
-    /** Waits for the service to be told of one cancellation. */
+    /** Waits for the service to be notified of one cancellation. */
     public boolean sawCancellation() throws InterruptedException {
         return cancelled.poll(12, TimeUnit.SECONDS) != null;
     }

@@ -22,8 +22,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Who wants to be told after every message gets it: with a threshold of one byte a queued message makes a stream unready,
- * and its leaving ready again. Without it, messages as small as these are never told of, and the streams here would not end.
+ * A sender can be notified after every message: with a threshold of one byte a queued message makes a stream unready,
+ * and its leaving ready again. Without it, messages as small as these are never reported, and the streams here would
+ * not end.
  */
 @Timeout(120)
 class ReadyThresholdTest {
@@ -58,7 +59,7 @@ class ReadyThresholdTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"grpc", "https", "http3"})
-    void server_thresholdOfOneByte_isToldAfterEachMessage(String transport) throws Exception {
+    void server_thresholdOfOneByte_isNotifiedAfterEachMessage(String transport) throws Exception {
         Answers answers = new Answers(0);
 
         connect(transport)
@@ -73,7 +74,7 @@ class ReadyThresholdTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"grpc", "https", "http3"})
-    void client_thresholdOfOneByte_isToldAfterEachMessage(String transport) throws Exception {
+    void client_thresholdOfOneByte_isNotifiedAfterEachMessage(String transport) throws Exception {
         Answers answers = new Answers(MESSAGES);
 
         connect(transport).withOnReadyThreshold(1).fullDuplexCall(answers);

@@ -76,7 +76,7 @@ class Http3ChannelTest {
     @Test
     void portClosed_failsAtOnce_waitForReadyUntilItOpens() throws Exception {
         int port = UnusedPort.find();
-        // Whoever waited for the timeout would find its deadline over.
+        // A call that waited for the timeout would find its deadline over.
         Http3Channel channel = to(port).connectTimeout(Duration.ofMinutes(2)).build();
         assertThatThrownBy(() -> stub(channel).emptyCall(EMPTY))
                 .satisfies(e -> assertThat(code(e)).isEqualTo(Status.Code.UNAVAILABLE))
@@ -118,7 +118,7 @@ class Http3ChannelTest {
     }
 
     @Test
-    void serverDrains_callUnderWayEnds_nextGoesToItsSuccessor() throws Exception {
+    void serverDrains_callInFlightEnds_nextGoesToItsSuccessor() throws Exception {
         InteropFixture first = new InteropFixture();
         int port = first.server.httpsPort();
         Http3Channel channel = to(port).build();
@@ -191,7 +191,7 @@ class Http3ChannelTest {
     }
 
     @Test
-    void shutdown_callUnderWayGoesOn_newOnesDoNot() throws Exception {
+    void shutdown_callInFlightGoesOn_newOnesDoNot() throws Exception {
         try (InteropFixture server = new InteropFixture()) {
             Http3Channel channel = to(server.server.httpsPort()).build();
             CompletableFuture<SimpleResponse> call = call(channel, HANG);
@@ -208,7 +208,7 @@ class Http3ChannelTest {
     }
 
     @Test
-    void enterIdle_callUnderWayGoesOn_nextGetsAnotherConnection() throws Exception {
+    void enterIdle_callInFlightGoesOn_nextGetsAnotherConnection() throws Exception {
         try (InteropFixture server = new InteropFixture()) {
             Http3Channel channel = to(server.server.httpsPort()).build();
             CompletableFuture<SimpleResponse> call = call(channel, HANG);

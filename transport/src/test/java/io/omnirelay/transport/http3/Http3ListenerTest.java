@@ -142,7 +142,7 @@ class Http3ListenerTest {
     }
 
     @Test
-    void header_farOverLimit_hurtsNobodyElse() throws Exception {
+    void header_farOverLimit_affectsNobodyElse() throws Exception {
         try (RawHttp3 client = connect();
                 RawHttp3 other = connect()) {
             RawHttp3.Answer answer = client.send(head("GET", "/healthz").add("x-long", "x".repeat(100_000)), "")
@@ -154,7 +154,7 @@ class Http3ListenerTest {
     }
 
     @Test
-    void caller_resetsStream_serviceIsTold() throws Exception {
+    void caller_resetsStream_serviceIsNotified() throws Exception {
         try (LibraryFixture own = new LibraryFixture();
                 RawHttp3 client = new RawHttp3(own.server.httpsPort())) {
             CompletableFuture<RawHttp3.Answer> answer = client.send(
@@ -215,7 +215,7 @@ class Http3ListenerTest {
     }
 
     @Test
-    void shutdown_callUnderWay_mayFinish() throws Exception {
+    void shutdown_callInFlight_mayFinish() throws Exception {
         try (LibraryFixture own = new LibraryFixture();
                 RawHttp3 client = new RawHttp3(own.server.httpsPort())) {
             CompletableFuture<RawHttp3.Answer> answer = client.send(
@@ -237,7 +237,7 @@ class Http3ListenerTest {
     }
 
     @Test
-    void connections_areTold() throws Exception {
+    void connections_areReported() throws Exception {
         try (RawHttp3 client = connect()) {
             client.get("/healthz");
             assertThat(library.connections).contains("opened http3");

@@ -132,10 +132,10 @@ class Http3LoadTest {
 
             Await.until(PATIENCE_NANOS, () -> !library.summaries.isEmpty());
             RequestSummary summary = library.summaries.peek();
-            // What waits here, what the caller's window holds, and what the congestion window has under way.
+            // What waits here, what the caller's window holds, and what the congestion window has in flight.
             assertThat(summary.responseBytes()).isLessThan(unsentMax + RawHttp3.STREAM_WINDOW_BYTES + (1 << 20));
             assertThat(library.cancelled.await(90, TimeUnit.SECONDS)).isTrue();
-            // Nobody else is hurt.
+            // No other caller is affected.
             assertThat(client.get("/healthz").status()).isEqualTo(200);
         }
     }

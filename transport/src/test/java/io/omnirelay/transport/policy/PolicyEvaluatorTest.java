@@ -259,7 +259,7 @@ class PolicyEvaluatorTest {
     }
 
     @Test
-    void exceptions_tellTheirDays() {
+    void exceptions_reportTheirDays() {
         Evaluation evaluation = evaluate("{'exceptions':[" + EXCEPTION + "]}").evaluation();
 
         assertThat(evaluation.exceptions())

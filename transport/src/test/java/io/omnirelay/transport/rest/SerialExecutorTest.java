@@ -36,7 +36,7 @@ class SerialExecutorTest {
     }
 
     @Test
-    void executor_rejects_isToldAndNothingSticks() {
+    void executor_rejects_isReportedAndNothingSticks() {
         ExecutorService closed = Executors.newSingleThreadExecutor();
         closed.shutdown();
         SerialExecutor serial = new SerialExecutor(closed);

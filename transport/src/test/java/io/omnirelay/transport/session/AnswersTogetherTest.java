@@ -110,7 +110,7 @@ class AnswersTogetherTest {
     }
 
     @Test
-    void frameUnderWay_answersMeanwhileGoTogether_whenItHasLeft() {
+    void frameInFlight_answersMeanwhileGoTogether_whenItHasLeft() {
         session.onMessage(calls(1));
         runAll();
         stream.ready = false;
@@ -131,7 +131,7 @@ class AnswersTogetherTest {
     }
 
     @Test
-    void stream_isUnreadyWhileAFrameIsUnderWay() {
+    void stream_isUnreadyWhileAFrameIsInFlight() {
         assertThat(stream.threshold).isEqualTo(1);
     }
 
@@ -174,7 +174,7 @@ class AnswersTogetherTest {
     }
 
     @Test
-    void halfClose_withCallsUnderWay_endsAfterTheirAnswers() {
+    void halfClose_withCallsInFlight_endsAfterTheirAnswers() {
         session.onMessage(calls(2));
         session.onHalfClose();
 

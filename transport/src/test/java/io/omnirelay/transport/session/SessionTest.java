@@ -243,7 +243,7 @@ class SessionTest {
     }
 
     @Test
-    void drain_answersWhatIsUnderWay_refusesTheRest() throws Exception {
+    void drain_answersWhatIsInFlight_refusesTheRest() throws Exception {
         stream.onNext(frame(hanging(1).setTimeoutNanos(TimeUnit.SECONDS.toNanos(4))));
         stream.onNext(frame(call(2)));
         assertThat(answer().getId()).isEqualTo(2);
@@ -340,7 +340,7 @@ class SessionTest {
     }
 
     @Test
-    void channel_reopened_callUnderWayGoesOn_nextGoesInAnotherSession() throws Exception {
+    void channel_reopened_callInFlightGoesOn_nextGoesInAnotherSession() throws Exception {
         SessionChannel session = new SessionChannel(channel, SessionOptions.DEFAULT.withEager(true), Metadata::new);
         InteropServiceGrpc.newBlockingStub(session)
                 .withDeadlineAfter(30, TimeUnit.SECONDS)

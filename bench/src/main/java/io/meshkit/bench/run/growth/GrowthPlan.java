@@ -11,7 +11,7 @@ import java.util.List;
  * @param works      of kind {@link Work.Kind#LOOP}
  * @param watchers   ascending, each ≥ 1; may be none
  * @param rate       changes per second that the watchers follow
- * @param calmWithin how long nodes may take to calm down before a measurement begins anyway
+ * @param calmWithin how long nodes may take to become idle before a measurement begins anyway
  */
 public record GrowthPlan(
         List<Integer> shards,
@@ -23,7 +23,7 @@ public record GrowthPlan(
         List<Integer> watchers,
         int rate,
         Duration calmWithin) {
-    /** So many watchers are told of one change: deliveries per second are this times the rate, however many watch. */
+    /** This many watchers receive each change: deliveries per second are this times the rate, however many watch. */
     static final int WATCHERS_PER_NAMESPACE = 10;
 
     /** A namespace of its own for each size of value: what an earlier run has left has the right size. */

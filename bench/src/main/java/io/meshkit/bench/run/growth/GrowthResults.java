@@ -77,7 +77,7 @@ public final class GrowthResults {
         return startedAt;
     }
 
-    /** Whether every work did something, and every watcher was told what the journal says. */
+    /** Whether every work did something, and every watcher received what the journal says. */
     public boolean holds() {
         return sizes.values().stream()
                         .flatMap(step -> step.samples().stream())

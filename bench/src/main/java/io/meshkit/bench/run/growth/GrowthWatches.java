@@ -13,8 +13,8 @@ import java.util.stream.IntStream;
 /**
  * Carries out the second part of a {@link GrowthPlan}: watchers of one node while shards change.
  *
- * <p>Ten watchers follow a namespace of one shard, and changes go to the namespaces in turn: each change is told ten
- * times, however many watch. What grows is what the watchers cost by being there.
+ * <p>Ten watchers follow a namespace of one shard, and changes go to the namespaces in turn: each change is delivered
+ * ten times, however many watch. What grows is what the watchers cost by being there.
  */
 public final class GrowthWatches {
     public static final int SHARDS_MAX = (int) DomainLimits.DEFAULTS.shardsMax();
@@ -22,7 +22,7 @@ public final class GrowthWatches {
     /** Of {@code watch.watchers-max}. */
     private static final int WATCHERS_MAX_DEFAULT = 10_000;
 
-    /** For whoever is refused, or will be. */
+    /** The hint for a watcher that is refused, or will be. */
     static final String WATCHERS_MAX_HINT =
             "A node accepts watch.watchers-max watches, 10,000 by default. To allow more, restart the quorum, for"
                     + " example with: OMNIRELAY_WATCH_WATCHERS_MAX=20000 ./omnirelay quorum up";

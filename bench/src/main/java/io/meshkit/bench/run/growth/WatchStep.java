@@ -18,7 +18,7 @@ record WatchStep(
         String failure,
         long clientRssBytes) {
 
-    /** Measured, and every watcher was told what the journal says. */
+    /** Measured, and every watcher received what the journal says. */
     boolean holds() {
         return sample != null && sample.holds();
     }

@@ -21,14 +21,14 @@ public final class Bulk {
 
     /**
      * @param count     numbers 0 to this, exclusive
-     * @param underWay  at a time, ≥ 1
+     * @param inFlight  at a time, ≥ 1
      * @param tolerated failures that are no failure here
-     * @param progress  told how many were begun, before each
-     * @throws RuntimeException the first failure; what was under way has ended by then
+     * @param progress  receives how many were begun, before each
+     * @throws RuntimeException the first failure; what was in flight has ended by then
      */
     public static void forEach(
             int count,
-            int underWay,
+            int inFlight,
             IntFunction<CompletableFuture<Integer>> operation,
             Predicate<Throwable> tolerated,
             IntConsumer progress)
@@ -36,7 +36,7 @@ public final class Bulk {
         Deque<CompletableFuture<Boolean>> begun = new ArrayDeque<>();
         AtomicReference<@Nullable Throwable> failed = new AtomicReference<>();
         for (int number = 0; number < count && failed.get() == null; number++) {
-            if (begun.size() == underWay) {
+            if (begun.size() == inFlight) {
                 await(begun.remove());
                 if (failed.get() != null) {
                     break;

@@ -75,9 +75,9 @@ public final class ClosedLoop implements Window.Loop {
     }
 
     /**
-     * Stops counting successes, starts no more operations and waits for those under way.
+     * Stops counting successes, starts no more operations and waits for those in flight.
      *
-     * @param drainMs after which what is still under way counts as {@link #STALLED}
+     * @param drainMs after which what is still in flight counts as {@link #STALLED}
      */
     @Override
     public Tally endWindow(long drainMs) throws InterruptedException {
@@ -110,7 +110,7 @@ public final class ClosedLoop implements Window.Loop {
 
     /** One operation at a time. */
     private final class Slot {
-        /** Requests to start an operation: whoever makes it 1 starts them all, so that the stack stays flat. */
+        /** Requests to start an operation: the thread that makes it 1 starts them all, so that the stack stays flat. */
         private final AtomicInteger wanted = new AtomicInteger();
 
         void proceed() {

@@ -16,15 +16,15 @@ public final class Fill {
     /**
      * Writes the keys {@code [from, to)}, which may be there or not.
      *
-     * @param progress told how many keys were begun
-     * @throws RuntimeException the first failure; what was under way has ended by then
+     * @param progress receives how many keys were begun
+     * @throws RuntimeException the first failure; what was in flight has ended by then
      */
     public static void keys(Driver driver, int from, int to, Stamps stamps, IntConsumer progress)
             throws InterruptedException {
         int most = driver.putAllMax();
         Bulk.forEach(
                 Math.ceilDiv(to - from, most),
-                underWay(driver),
+                inFlight(driver),
                 step -> {
                     int first = from + step * most;
                     return driver.putAll(first, Math.min(to, first + most), stamps);
@@ -33,13 +33,13 @@ public final class Fill {
                 step -> progress.accept(step * most));
     }
 
-    private static int underWay(Driver driver) {
+    private static int inFlight(Driver driver) {
         return driver.putAllMax() == 1 ? PUTS_UNDER_WAY : STEPS_UNDER_WAY;
     }
 
     /** How far below the highest written key a key may be missing after a fill that was broken off. */
     public static int unsureKeys(Driver driver) {
-        return driver.putAllMax() * underWay(driver);
+        return driver.putAllMax() * inFlight(driver);
     }
 
     /**

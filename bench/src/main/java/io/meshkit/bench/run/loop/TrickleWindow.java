@@ -10,7 +10,7 @@ import java.util.Locale;
  * One system in one window of a trickle.
  *
  * @param until      the window's end, counted from the first put
- * @param nodesNanos all processor time of the nodes within it: also what they spend on compiling and when idle
+ * @param nodesNanos all CPU time of the nodes within it: also what they spend on compiling and when idle
  */
 public record TrickleWindow(String system, int perSecond, Duration until, Tally tally, long nodesNanos) {
     static final List<String> HEADINGS =

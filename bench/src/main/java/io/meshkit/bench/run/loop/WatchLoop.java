@@ -18,7 +18,7 @@ import org.HdrHistogram.Recorder;
 
 /**
  * Many watches of all keys while puts go on: what is counted is deliveries, what is timed is from the start of a put
- * until a watch's callback is told of it.
+ * until a watch's callback receives it.
  *
  * <p>A put that is started while another of the same key is not delivered yet makes that one's delay look shorter;
  * with thousands of keys that is one in some tens at most, and it favours no system.

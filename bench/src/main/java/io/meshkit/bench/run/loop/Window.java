@@ -9,12 +9,12 @@ public record Window(Tally tally, CpuMeter.Spent spent) {
     /** Longer than any call's deadline: what has not ended by then never will. */
     private static final long DRAIN_MS = 15_000;
 
-    /** A load that is under way. */
+    /** A load that is in progress. */
     public interface Loop {
         /** Forgets the successes so far. */
         void beginWindow();
 
-        /** @param drainMs how long to wait for what is still under way */
+        /** @param drainMs how long to wait for what is still in progress */
         Tally endWindow(long drainMs) throws InterruptedException;
     }
 

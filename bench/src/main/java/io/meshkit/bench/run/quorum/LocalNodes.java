@@ -12,7 +12,7 @@ import java.util.List;
  * {@code <node>/server.yaml} beside the context file.
  *
  * @param directory of the quorum
- * @param proc      tells what they cost
+ * @param proc      reports what they cost
  */
 public record LocalNodes(Path directory, List<Node> nodes, ProcFiles proc) {
 

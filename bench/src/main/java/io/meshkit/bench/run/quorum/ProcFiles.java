@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Reads what the Linux kernel tells about processes; see proc(5). */
+/** Reads what the Linux kernel reports about processes; see proc(5). */
 public final class ProcFiles {
     /** USER_HZ: what the kernel shows to programs is in hundredths of a second on every platform that we run on. */
     private static final long NANOS_PER_TICK = 10_000_000;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 
-/** Tells whoever waits how far a run has come. */
+/** Reports the progress of a run. */
 public record Progress(PrintWriter out) {
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(3);
 

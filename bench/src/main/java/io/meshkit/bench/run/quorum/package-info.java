@@ -1,5 +1,6 @@
 /**
- * The running quorum that is measured, and what this machine tells of its nodes: processes, memory, CPU time, disk.
+ * The running quorum that is measured, and what this machine reports about its nodes: processes, memory, CPU time,
+ * disk.
  *
  * <p>Invariant: what is unknown stays unknown; a node of another machine costs nothing here.
  */

@@ -43,7 +43,7 @@ final class Timings {
         return ms(nanos);
     }
 
-    /** Who leads while writes are acknowledged: what a client knows of it may be older than an election. */
+    /** The leader while writes are acknowledged: what a client knows of it may be older than an election. */
     private String leader(Driver driver) throws IOException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_S);
         String leader = "";

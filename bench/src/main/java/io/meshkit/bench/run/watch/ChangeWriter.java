@@ -21,7 +21,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Changes shards at a steady rate, as far as the registry keeps up: an open loop with a bound on what is under way.
+ * Changes shards at a steady rate, as far as the registry keeps up: an open loop with a bound on what is in flight.
  * Each change bears in its reason when it was sent. Changes go each by itself, or several in a transaction.
  */
 final class ChangeWriter implements AutoCloseable {

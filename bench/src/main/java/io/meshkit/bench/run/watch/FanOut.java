@@ -74,7 +74,7 @@ public final class FanOut {
         try {
             open(watchers, false, channels, reading, message -> {
                 if (measured.open && message.stampNanos() != 0) {
-                    // Told before it was acknowledged: no lag.
+                    // Delivered before it was acknowledged: no lag.
                     lags.recordValue(Math.clamp(writer.nanosSinceAcknowledged(message.revision()), 1, LONGEST_NANOS));
                     delays.recordValue(Math.clamp(System.nanoTime() - message.stampNanos(), 1, LONGEST_NANOS));
                 }
@@ -147,7 +147,7 @@ public final class FanOut {
         }
     }
 
-    /** What piles up while everything is cold is not the measurement's: it begins when all have been told of it. */
+    /** What piles up while everything is cold is not the measurement's: it begins when all have received it. */
     private void warmUp(Changes load, Duration warmup, List<LightWatch> reading) throws InterruptedException {
         ChangeWriter writer = writer(load);
         try (writer) {
@@ -209,7 +209,7 @@ public final class FanOut {
         }
     }
 
-    /** Whoever does not get there in time is found wrong by its sequence. */
+    /** A watcher that does not catch up in time is found wrong by its sequence. */
     private static void awaitQuietly(List<LightWatch> watches, Map<String, List<Long>> journal)
             throws InterruptedException {
         try {

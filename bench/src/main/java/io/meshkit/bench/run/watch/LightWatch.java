@@ -30,7 +30,7 @@ final class LightWatch {
     private volatile String token = "";
     private volatile @Nullable ClientCall<WatchShardsRequest, LightMessage> call;
 
-    /** @param changes is told of each change; must be quick */
+    /** @param changes receives each change; must be quick */
     LightWatch(Channel channel, String namespace, boolean stalls, Consumer<LightMessage> changes) {
         this.channel = channel;
         this.namespace = namespace;

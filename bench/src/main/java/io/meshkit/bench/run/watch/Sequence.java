@@ -2,7 +2,7 @@ package io.meshkit.bench.run.watch;
 
 import java.util.List;
 
-/** The revisions that one watcher was told, as a number and a hash of all of them in order. One writer, any reader. */
+/** The revisions that one watcher received, as a number and a hash of all of them in order. One writer, any reader. */
 final class Sequence {
     private static final long PRIME = 1_000_003;
 

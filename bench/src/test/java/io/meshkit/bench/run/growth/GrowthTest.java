@@ -117,7 +117,7 @@ class GrowthTest {
         run(plan(List.of(200), List.of()));
         opened.clear();
         GrowthResults results = run(plan(List.of(200, 210), List.of()));
-        // Eight steps of ten keys may have been under way when the earlier one ended.
+        // Eight steps of ten keys may have been in flight when the earlier one ended.
         assertThat(steps().getFirst()).isEqualTo("120-129");
         assertThat(results.sizes()).extracting(SizeStep::written).containsExactly(80, 10);
     }

@@ -35,7 +35,7 @@ class IdleWaitTest {
     }
 
     @Test
-    void await_neverCalm_endsAtTheBound_andSaysSo() throws InterruptedException {
+    void await_neverIdle_endsAtTheBound_andSaysSo() throws InterruptedException {
         IdleWait.Outcome outcome = await(3, 1.9, 1.8, 1.7);
         assertThat(outcome).isEqualTo(new IdleWait.Outcome(3, 1.7, false));
         assertThat(outcome.describe()).isEqualTo("NOT idle within 3 s (1.70 cores): measured anyway");

@@ -17,7 +17,7 @@ class BulkTest {
     }
 
     @Test
-    void forEach_doesEachOnceInOrder_andTellsHowMany() throws InterruptedException {
+    void forEach_doesEachOnceInOrder_andReportsHowMany() throws InterruptedException {
         List<Integer> told = new ArrayList<>();
         Bulk.forEach(5, 2, this::end, failure -> false, told::add);
         assertThat(begun).containsExactly(0, 1, 2, 3, 4);

@@ -142,7 +142,7 @@ class ClosedLoopTest {
         return whileDraining(loop, new Thread(draining));
     }
 
-    /** Ends the window and lets the thread end what is under way only after the window has. */
+    /** Ends the window and lets the thread end what is in flight only after the window has. */
     private static Tally whileDraining(ClosedLoop loop, Thread draining) throws InterruptedException {
         Thread owner = Thread.currentThread();
         Thread starter = new Thread(() -> {

@@ -56,7 +56,7 @@ class FillTest {
         }
     }
 
-    /** Whatever was left out within the reach of a broken fill is written again by whoever goes on there. */
+    /** Whatever was left out within the reach of a broken fill is written again by the fill that resumes there. */
     @Test
     void written_afterABrokenFill_lessItsReach_isBelowEveryMissingKey() throws InterruptedException {
         driver.putAllMax = 5;

@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a watcher keeps of what it is told. */
+/** What a watcher keeps of what it receives. */
 class LightWatchTest {
     private static LightMessage read(WatchResponse message) throws IOException {
         return LightMessage.read(CodedInputStream.newInstance(message.toByteArray()));
@@ -51,7 +51,7 @@ class LightWatchTest {
     }
 
     @Test
-    void message_others_areTold() throws IOException {
+    void message_others_areReported() throws IOException {
         WatchResponse.Builder message =
                 WatchResponse.newBuilder().setRevision(7).setResumeToken("t");
         assertThat(read(message.setSynced(WatchSynced.newBuilder().setRecords(3))

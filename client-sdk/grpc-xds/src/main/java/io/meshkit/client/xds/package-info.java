@@ -1,4 +1,4 @@
-/** What grpc-java's xDS client lacks to reach a quorum. gRPC finds these classes by itself. */
+/** Adds what grpc-java's xDS client needs to reach a quorum. gRPC discovers these classes automatically. */
 @NullMarked
 package io.meshkit.client.xds;
 

@@ -34,10 +34,10 @@ public interface CallContext {
     /** Runs the task after the pause, on a thread where it must not block; false if the client is closed. */
     boolean later(Runnable task, long delayNanos);
 
-    /** Tells whoever watches the calls. */
+    /** Notifies the call listeners. */
     void ended(CallReport report);
 
-    /** Is told of calls, watches and leases. */
+    /** Is notified of calls, watches and leases. */
     ClientObserver observer();
 
     /** Learns who leads from an answer. */

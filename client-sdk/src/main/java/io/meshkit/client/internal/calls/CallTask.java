@@ -311,7 +311,7 @@ public final class CallTask<Q extends Message, R extends Message>
         inFlight.remove(attempt);
         attempt.takeOver();
         long tookNanos = context.nanoTime() - attempt.startNanos();
-        // Some verbs are slow by nature. While one waits, the probes measure the node.
+        // Some RPCs are slow by nature. While one waits, the probes measure the node.
         if (tookNanos < NodeHealth.CALL_INTERVAL_NANOS || traits.hedging() == Hedging.IF_LATE) {
             context.latency().add(tookNanos);
         }
@@ -361,7 +361,7 @@ public final class CallTask<Q extends Message, R extends Message>
 
     /**
      * Never a rejection. What certainly was not applied may be repeated when the code says that it can succeed later;
-     * what may have been applied only by verbs that tolerate it: safe ones, and mutations, by their request id. A
+     * what may have been applied only by RPCs that tolerate it: safe ones, and mutations, by their request id. A
      * fault of one node (a bug, corrupt data) is worth one try on each other node.
      */
     private boolean mayRepeat(Failure failure) {

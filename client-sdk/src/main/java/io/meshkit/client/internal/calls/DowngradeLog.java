@@ -24,7 +24,7 @@ public final class DowngradeLog {
             }
             recent.addLast(event);
         }
-        listeners.forEach(listener -> Callbacks.tell("a downgrade listener", () -> listener.accept(event)));
+        listeners.forEach(listener -> Callbacks.invoke("a downgrade listener", () -> listener.accept(event)));
     }
 
     public synchronized List<DowngradeEvent> recent() {

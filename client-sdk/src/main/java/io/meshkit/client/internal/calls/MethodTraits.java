@@ -17,9 +17,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the contract says about one verb, read once from its descriptor.
+ * What the contract says about one RPC, read once from its descriptor.
  *
- * @param kind    read, mutation or node verb
+ * @param kind    read, mutation or node RPC
  * @param safe    changes nothing, so that repeating it is harmless
  * @param hedging when a second attempt may be made while the first is in flight
  * @param reach   in which region it starts
@@ -58,7 +58,7 @@ public record MethodTraits(
         VerbKind kind = verb.getOptions().getExtension(Annotations.rule).getKind();
         boolean get = verb.getOptions().getExtension(AnnotationsProto.http).hasGet();
         FieldDescriptor read = fieldOf(verb.getInputType(), ReadOptions.getDescriptor());
-        // A node verb that asks for a level of consistency reads, also as a POST: CanI.
+        // A node RPC that asks for a level of consistency reads, also as a POST: CanI.
         boolean safe = kind == VerbKind.VERB_KIND_READ || get || read != null;
         FieldDescriptor options = fieldOf(verb.getInputType(), MutationOptions.getDescriptor());
         return new MethodTraits(
@@ -95,7 +95,7 @@ public record MethodTraits(
         return null;
     }
 
-    /** The request with a request id: its own, or a new one. Reads and node verbs come back as they are. */
+    /** The request with a request id: its own, or a new one. Reads and node RPCs come back as they are. */
     @SuppressWarnings("unchecked") // A builder of a message builds that message's type.
     <Q extends Message> Q withRequestId(Q request) {
         if (options == null) {
@@ -110,7 +110,7 @@ public record MethodTraits(
         return (Q) request.toBuilder().setField(options, identified).build();
     }
 
-    /** The request id of a mutation; empty for other verbs. */
+    /** The request id of a mutation; empty for other RPCs. */
     String requestId(Message request) {
         return options == null ? "" : ((MutationOptions) request.getField(options)).getRequestId();
     }
@@ -128,14 +128,14 @@ public record MethodTraits(
     }
 
     /**
-     * Whether an attempt that may have been applied may be repeated: safe verbs, keep-alives, and mutations by their
+     * Whether an attempt that may have been applied may be repeated: safe RPCs, keep-alives, and mutations by their
      * request id.
      */
     boolean repeatable() {
         return safe || hedging != Hedging.NEVER || hasRequestId(kind, options);
     }
 
-    /** The same verb, asked elsewhere. */
+    /** The same RPC, asked elsewhere. */
     public MethodTraits at(Reach other) {
         return new MethodTraits(kind, safe, hedging, other, options, read, info);
     }

@@ -30,7 +30,7 @@ final class NodeBackoff {
 
     /**
      * @param pauseNanos after so many failures in a row, counted from 0
-     * @param opened     told, outside of any lock, when {@link #isOpen} may have become true
+     * @param opened     notified, outside of any lock, when {@link #isOpen} may have become true
      */
     NodeBackoff(LongSupplier nanoTime, IntToLongFunction pauseNanos, Scheduler scheduler, Runnable opened) {
         this.nanoTime = nanoTime;
@@ -56,7 +56,7 @@ final class NodeBackoff {
         return why == null || (!scouting && nextNanos - nanoTime.getAsLong() <= 0);
     }
 
-    /** How long until an attempt is permitted; 0 if that depends on the one under way. */
+    /** How long until an attempt is permitted; 0 if that depends on the one in flight. */
     synchronized long heldNanos() {
         return why == null || scouting ? 0 : Math.max(0, nextNanos - nanoTime.getAsLong());
     }

@@ -112,7 +112,7 @@ public final class NodeChannel {
         }
     }
 
-    /** What a caller is told about TLS files that do not hold. */
+    /** The error that a caller gets for invalid TLS files. */
     public static RegistryException unusable(Exception cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
@@ -140,7 +140,7 @@ public final class NodeChannel {
         return backoff.isOpen();
     }
 
-    /** How long until an attempt is permitted; 0 if that depends on the one under way. */
+    /** How long until an attempt is permitted; 0 if that depends on the one in flight. */
     long heldNanos() {
         return backoff.heldNanos();
     }

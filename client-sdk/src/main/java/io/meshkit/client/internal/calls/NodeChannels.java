@@ -145,7 +145,7 @@ final class NodeChannels {
         }
     }
 
-    /** Calls from now on go by new connections; those under way, streams too, end where they are. */
+    /** Calls from now on go by new connections; those in flight, streams too, end where they are. */
     synchronized void reconnect() {
         channels.values().forEach(ManagedChannel::enterIdle);
         for (Channel each : calls.values()) {

@@ -37,12 +37,12 @@ public final class PermitQueue {
         return available.getAsBoolean() && remove(waiter) ? null : waiter;
     }
 
-    /** Waits no longer. @return false if it has been let go already */
+    /** Waits no longer. @return false if it has been released already */
     public synchronized boolean remove(Waiter waiter) {
         return waiting.removeIf(other -> other == waiter);
     }
 
-    /** Lets go whoever the node may serve, until it takes no more. */
+    /** Releases the waiting calls that the node may serve, until it takes no more. */
     void serve(NodeChannel node) {
         while (node.isOpen()) {
             Waiter next = next(node);

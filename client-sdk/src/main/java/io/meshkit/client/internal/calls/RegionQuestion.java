@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 final class RegionQuestion {
     private RegionQuestion() {}
 
-    /** The outcome is told on the thread of {@link CallContext#later}. */
+    /** The outcome is reported on the thread of {@link CallContext#later}. */
     static void ask(
             CallContext context,
             NodeChannel node,

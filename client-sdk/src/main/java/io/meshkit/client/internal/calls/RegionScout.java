@@ -31,7 +31,7 @@ public final class RegionScout {
     /** Longer than an election: for so long reads wait for their own region, although the primary answers. */
     private static final long GONE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** A call or a watch that is under way. */
+    /** A call or a watch that is in progress. */
     public interface Traveller {
         /** Leaves a region that is no longer the right one. @return whether it has waited long for an answer */
         boolean look(long nowNanos);

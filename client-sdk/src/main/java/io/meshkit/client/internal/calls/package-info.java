@@ -1,7 +1,7 @@
 /**
  * How a call reaches a node: attempts, the choice of node and transport, pauses, and TLS.
  *
- * <p>Not API. Used by the client and its watches. Invariant: a call has one attempt under way at a time.
+ * <p>Not API. Used by the client and its watches. Invariant: a call has one attempt in flight at a time.
  */
 @NullMarked
 package io.meshkit.client.internal.calls;

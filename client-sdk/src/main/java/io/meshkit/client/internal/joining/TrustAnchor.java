@@ -23,8 +23,8 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509ExtendedTrustManager;
 
 /**
- * What a server says of itself to whoever knows nothing yet: the quorum's id, and the certificates that those of its
- * servers lead to.
+ * What a server says of itself to a client that knows nothing yet: the quorum's id, and the certificates that those of
+ * its servers lead to.
  */
 public record TrustAnchor(String quorumId, List<X509Certificate> certificates) {
     private static final String PATH = "/meshkit/bootstrap/anchor";

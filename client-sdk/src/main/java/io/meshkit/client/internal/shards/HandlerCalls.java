@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Calls a user's handler on threads of its own, and tells how it went as steps. */
+/** Calls a user's handler on threads of its own, and reports the outcomes as steps. */
 public final class HandlerCalls {
     private final ShardHandler handler;
     private final HandlerThreads threads;
@@ -24,7 +24,7 @@ public final class HandlerCalls {
         void run() throws Exception;
     }
 
-    /** @param then is told what was thrown, or null */
+    /** @param then receives what was thrown, or null */
     void acquired(OwnedShard shard, Consumer<@Nullable Throwable> then) {
         call(() -> handler.acquired(shard), then);
     }
@@ -49,7 +49,7 @@ public final class HandlerCalls {
 
     /**
      * @param returned the handler has returned, and its stage is not complete yet
-     * @param then     is told how the stage has ended
+     * @param then     receives the outcome of the stage
      */
     void released(OwnedShard shard, Runnable returned, Consumer<@Nullable Throwable> then) {
         threads.execute(() -> {

@@ -50,7 +50,7 @@ public final class HandlerThreads implements Executor {
         }
     }
 
-    /** Who still waits has waited for handlers that block: twice as many may run. */
+    /** A task that still waits has waited for handlers that block: twice as many may run. */
     private void look() {
         int more;
         synchronized (this) {
@@ -76,7 +76,7 @@ public final class HandlerThreads implements Executor {
         own.set(true);
         try {
             for (Runnable next = next(); next != null; next = next()) {
-                Callbacks.tell("a shard handler", next);
+                Callbacks.invoke("a shard handler", next);
             }
         } finally {
             own.remove();

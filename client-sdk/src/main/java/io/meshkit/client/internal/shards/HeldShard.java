@@ -6,7 +6,7 @@ import io.meshkit.client.OwnedShard;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Shard;
 
-/** One hold of one shard. It is over when the process has let go, or when its authority is. */
+/** One hold of one shard. It is over when the process has released it, or when its authority is. */
 public final class HeldShard implements OwnedShard {
     private final long epoch;
     private final Authority authority;

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class IdempotentRetry {
     private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
 
-    private static final int FAILURES_TO_TELL = 3;
+    private static final int FAILURES_TO_WARN = 3;
 
     private final OwnerContext context;
     private final Steps steps;
@@ -41,8 +41,8 @@ public final class IdempotentRetry {
 
     /**
      * @param request with a request id
-     * @param needed  false: an uncertain outcome does not matter any more, and is not told
-     * @param outcome is told as a step
+     * @param needed  false: an uncertain outcome does not matter any more, and is not reported
+     * @param outcome is notified as a step
      */
     <Q extends Message, R extends Message> void ask(
             MethodDescriptor<Q, R> method, Q request, BooleanSupplier needed, Outcome<R> outcome) {
@@ -57,7 +57,7 @@ public final class IdempotentRetry {
                     if (met == null || isRefusal(met)) {
                         outcome.is(answer, met);
                     } else if (needed.getAsBoolean()) {
-                        tell(method.getBareMethodName(), failures, met);
+                        logRetry(method.getBareMethodName(), failures, met);
                         steps.later(
                                 () -> ask(method, request, needed, outcome, failures + 1),
                                 context.backoffNanos(Math.min(failures, 62)));
@@ -65,8 +65,8 @@ public final class IdempotentRetry {
                 }));
     }
 
-    private static void tell(@Nullable String method, int failures, RegistryException met) {
-        if (failures == FAILURES_TO_TELL) {
+    private static void logRetry(@Nullable String method, int failures, RegistryException met) {
+        if (failures == FAILURES_TO_WARN) {
             LOG.warn("the outcome of {} is still unknown; retrying", method, met);
         } else {
             LOG.debug("the outcome of {} is still unknown", method, met);

@@ -100,7 +100,7 @@ public final class ShardFeed {
         }
     }
 
-    /** What one watch tells. Another one begins anew: what it does not name is gone. */
+    /** What one watch delivers. Another one begins anew: what it does not name is gone. */
     private final class Following implements InformerHandler<Shard> {
         private final Set<String> named = new HashSet<>();
 
@@ -139,7 +139,7 @@ public final class ShardFeed {
             }
         }
 
-        /** It was refused, perhaps only for now: without it the worker would not learn what to let go. */
+        /** It was refused, perhaps only for now: without it the worker would not learn what to release. */
         @Override
         public void closed(@Nullable RegistryException failure) {
             if (failure != null) {

@@ -23,7 +23,7 @@ final class ShardSlot {
     int turn;
 
     long sinceNanos;
-    private boolean slowTold;
+    private boolean slowReported;
     /** As the registry has it, if this worker shall own it. */
     @Nullable
     Shard wanted;
@@ -95,7 +95,7 @@ final class ShardSlot {
         phase = next;
         turn++;
         sinceNanos = nowNanos;
-        slowTold = false;
+        slowReported = false;
     }
 
     void hold(long underLease, long underEpoch) {
@@ -108,9 +108,9 @@ final class ShardSlot {
     }
 
     /** Once, if the handler takes long. */
-    void tellIfSlow(long nowNanos) {
-        if (!phase.handling().isEmpty() && !slowTold && nowNanos - sinceNanos > SLOW_NANOS) {
-            slowTold = true;
+    void reportIfSlow(long nowNanos) {
+        if (!phase.handling().isEmpty() && !slowReported && nowNanos - sinceNanos > SLOW_NANOS) {
+            slowReported = true;
             LOG.warn(
                     "{}: its handler has been {} for {} s; no other worker can take the shard meanwhile",
                     shard,
@@ -119,7 +119,7 @@ final class ShardSlot {
         }
     }
 
-    /** The record is older than what this worker has done or was told since. */
+    /** The record is older than what this worker has done or received since. */
     boolean isOutdated(Shard record) {
         return record.getOwnerEpoch() <= releasedEpoch || record.equals(refusedBy);
     }

@@ -49,7 +49,7 @@ public final class ShardSlots {
 
     /**
      * @param held         shows others what is owned
-     * @param refused      is told the lease with which a call was refused, and why
+     * @param refused      receives the lease with which a call was refused, and why
      * @param idle         is run, as a step, when no handler works on any shard any more
      */
     public ShardSlots(
@@ -103,8 +103,8 @@ public final class ShardSlots {
         claiming = false;
     }
 
-    /** Lets go of all. */
-    public void letGoOfAll() {
+    /** Releases all shards. */
+    public void releaseAll() {
         claiming = false;
         keeping = false;
         settleAll();
@@ -153,7 +153,7 @@ public final class ShardSlots {
         return busy;
     }
 
-    /** Since a shard came, went, or got on; none, while a handler is letting go. */
+    /** Since a shard came, went, or got on; none, while a handler is releasing one. */
     public long quietNanos() {
         boolean handingOver =
                 slots.values().stream().anyMatch(slot -> slot.phase == Phase.STOPPING || slot.phase == Phase.DRAINING);
@@ -164,7 +164,7 @@ public final class ShardSlots {
     public void look() {
         long now = context.nanoTime();
         for (ShardSlot slot : slots.values()) {
-            slot.tellIfSlow(now);
+            slot.reportIfSlow(now);
             confirm(slot);
         }
     }
@@ -206,7 +206,10 @@ public final class ShardSlots {
         settleAll();
     }
 
-    /** The registry has this worker as the holder of a shard that it has let go: that is given back once no handler works on it. */
+    /**
+     * The registry has this worker as the holder of a shard that it has released: that is given back once no handler
+     * works on it.
+     */
     void heldStill(Shard record) {
         ShardSlot slot = slots.computeIfAbsent(record.getShardId(), id -> new ShardSlot(id, context.nanoTime()));
         slot.stray = record.getHolder();
@@ -235,7 +238,7 @@ public final class ShardSlots {
                 }
             }
             case STOPPED -> release(slot);
-            // Whatever is under way settles the slot when it ends.
+            // Whatever is in progress settles the slot when it ends.
             case CLAIMING, STARTING, STOPPING, LOSING, RELEASING -> {}
         }
     }

@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WorkerLease {
     private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
-    private static final long TOLD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int FIRST_ASKED = 9;
 
@@ -48,7 +48,7 @@ public final class WorkerLease {
     private boolean closed;
     private boolean denied;
     private int failures;
-    private long toldNanos;
+    private long reportedNanos;
 
     /** What becomes of the lease, as steps. */
     public interface Events {
@@ -58,7 +58,7 @@ public final class WorkerLease {
         /** It may not, for now. */
         void suspended(String reason);
 
-        /** It has nothing any more. Whoever is told says when to {@link #register}. */
+        /** It has nothing any more. The listener decides when to {@link #register}. */
         void ended();
 
         /** The registry will never take it. */
@@ -80,7 +80,7 @@ public final class WorkerLease {
         this.ttl = ttl;
         this.oncePeerIsRegistered = oncePeerIsRegistered;
         this.events = events;
-        this.toldNanos = context.nanoTime() - TOLD_EVERY_NANOS;
+        this.reportedNanos = context.nanoTime() - REPORT_EVERY_NANOS;
     }
 
     /** Makes the worker, as soon as that can be. */
@@ -119,8 +119,8 @@ public final class WorkerLease {
             return;
         }
         long now = context.nanoTime();
-        if (now - toldNanos >= TOLD_EVERY_NANOS) {
-            toldNanos = now;
+        if (now - reportedNanos >= REPORT_EVERY_NANOS) {
+            reportedNanos = now;
             if (refusal.code() == ErrorCode.ALREADY_EXISTS) {
                 LOG.warn(
                         "{}: another process has this node id, or an earlier one was not closed. This process gets its"
@@ -219,8 +219,8 @@ public final class WorkerLease {
         // Another process is the worker now, or none.
         if (why.code() == ErrorCode.LEASE_EXPIRED || why.code() == ErrorCode.NOT_FOUND) {
             end();
-        } else if (context.nanoTime() - toldNanos >= TOLD_EVERY_NANOS) {
-            toldNanos = context.nanoTime();
+        } else if (context.nanoTime() - reportedNanos >= REPORT_EVERY_NANOS) {
+            reportedNanos = context.nanoTime();
             LOG.warn("{}: the registry refuses claims or releases", this, why);
         }
     }

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Where the code of whoever uses the client runs. It may block, be slow, or throw: the client's own threads, on which
+ * Where the application's code runs. It may block, be slow, or throw: the client's own threads, on which
  * deadlines, keep-alives and answers depend, never wait for it. Thread-safe.
  */
 public final class Callbacks implements Executor {
@@ -46,7 +46,7 @@ public final class Callbacks implements Executor {
     }
 
     /** Calls a user's code, and logs what it throws. */
-    public static void tell(String whom, Runnable event) {
+    public static void invoke(String whom, Runnable event) {
         try {
             event.run();
         } catch (RuntimeException | LinkageError | AssertionError e) {
@@ -72,7 +72,7 @@ public final class Callbacks implements Executor {
 
         private void run() {
             for (Runnable next = next(); next != null; next = next()) {
-                tell("a listener", next);
+                invoke("a listener", next);
             }
         }
 

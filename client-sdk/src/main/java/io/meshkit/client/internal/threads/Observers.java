@@ -23,7 +23,7 @@ public final class Observers implements ClientObserver {
 
     private static <T> void each(List<T> observers, Consumer<T> event) {
         for (T observer : observers) {
-            Callbacks.tell("an observer", () -> event.accept(observer));
+            Callbacks.invoke("an observer", () -> event.accept(observer));
         }
     }
 
@@ -77,7 +77,7 @@ public final class Observers implements ClientObserver {
         each(all, observer -> observer.downgraded(event));
     }
 
-    /** Its end is told once, although an answer and a cancellation may meet. */
+    /** Its end is reported once, although an answer and a cancellation may meet. */
     private static final class OneCall implements CallObserver {
         private final List<CallObserver> all;
         private final AtomicBoolean over = new AtomicBoolean();

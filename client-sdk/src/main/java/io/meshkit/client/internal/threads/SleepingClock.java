@@ -5,8 +5,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The process's own clock, and the time for which the machine slept: in that time the own clock stands still, and leases end all the
- * same. What tells is the wall clock, which has then run ahead. One that is set forward by hand looks the same, and only makes leases
- * seem older than they are. Thread-safe.
+ * same. The wall clock reveals it, which has then run ahead. One that is set forward by hand looks the same, and only
+ * makes leases seem older than they are. Thread-safe.
  */
 public final class SleepingClock implements LongSupplier {
     /** Less is no sleep; the margin of every lease is greater. */

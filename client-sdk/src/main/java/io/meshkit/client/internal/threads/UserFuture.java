@@ -10,7 +10,7 @@ import java.util.function.Function;
 
 /**
  * The answer of a call, for users: what they make dependent on it runs on the executor for their code, never on the thread
- * that brings the answer. Who waits for it is woken directly.
+ * that brings the answer. A thread that waits for it is woken directly.
  */
 public final class UserFuture<T> extends CompletableFuture<T> {
     private final CompletableFuture<?> call;

@@ -1,5 +1,5 @@
 /**
- * Where code runs and how time is told: users' callbacks, observers and futures, the scheduler and the clock.
+ * Where code runs and how time is measured: users' callbacks, observers and futures, the scheduler and the clock.
  *
  * <p>Not API. Used by all other parts of the SDK. Invariant: a callback that throws does not stop the client.
  */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * What an informer holds: records by name, and indexes of them.
  *
  * <p>Readers see whole revisions: a message changes everything it changes under one lock. A fresh state is gathered
- * beside what is held and takes its place when it is complete; the difference is what handlers are told. One thread
+ * beside what is held and takes its place when it is complete; the difference is what handlers receive. One thread
  * applies; any number reads.
  */
 public final class InformerCache<T extends Message> {

@@ -8,7 +8,7 @@ import java.util.concurrent.Flow;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
-/** A watch for whoever works with reactive streams. Each subscriber has a watch of its own, which waits for its demand. */
+/** A watch as a reactive stream. Each subscriber has a watch of its own, which waits for its demand. */
 public final class WatchPublisher implements Flow.Publisher<WatchResponse> {
     private final Start start;
 

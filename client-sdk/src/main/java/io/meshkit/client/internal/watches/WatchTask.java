@@ -73,7 +73,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
     /** The region whose revisions and tokens the course has. */
     private NodeRouter region;
 
-    /** @param ended is told when the thread is about to end */
+    /** @param ended is notified when the thread is about to end */
     WatchTask(
             CallContext context,
             MethodDescriptor<Q, WatchResponse> method,
@@ -144,17 +144,17 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
             ended.accept(this);
             context.observer().watchEnded(method.getBareMethodName());
             if (failure != null) {
-                // Whoever listens need not have asked for the end.
+                // The listener need not have asked for the end.
                 LOG.warn("watch {} failed and was closed", method.getBareMethodName(), failure);
             }
             RegistryException why = failure;
-            tell(() -> listener.onClosed(why));
+            notifyListener(() -> listener.onClosed(why));
             done.countDown();
         }
     }
 
-    /** A listener that throws has seen what it was told; the watch goes on. */
-    private void tell(Runnable event) {
+    /** A listener that throws has still seen the event; the watch goes on. */
+    private void notifyListener(Runnable event) {
         try {
             event.run();
         } catch (InformerFullException e) {
@@ -297,7 +297,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
                     if (closed) {
                         return null;
                     }
-                    tell(() -> listener.onMessage(message));
+                    notifyListener(() -> listener.onMessage(message));
                     revision = course.revision();
                     token = course.token();
                 }
@@ -321,7 +321,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         context.observer().watchConnected(method.getBareMethodName(), everOpened);
         attempts = 0;
         everOpened = true;
-        tell(() -> listener.onConnected(connection.node().node()));
+        notifyListener(() -> listener.onConnected(connection.node().node()));
     }
 
     /** Decides what follows the end of a connection, and waits as long as it must. @return why the watch has ended */
@@ -335,7 +335,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         if (reason == null && !onward && isFinal(connection.node(), failure)) {
             return cause;
         }
-        tell(() -> listener.onDisconnected(cause));
+        notifyListener(() -> listener.onDisconnected(cause));
         if (reason != null) {
             restart(reason, detail.getMessage());
         }
@@ -350,7 +350,7 @@ final class WatchTask<Q extends Message> implements Watch, Runnable, RegionScout
         course.restart(reason == ResyncReason.POSITION_UNKNOWN);
         revision = 0;
         token = "";
-        tell(() -> listener.onResync(reason, why));
+        notifyListener(() -> listener.onResync(reason, why));
     }
 
     private @Nullable ResyncReason resync(Failure failure) {

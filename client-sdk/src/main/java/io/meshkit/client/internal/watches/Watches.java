@@ -18,7 +18,7 @@ public final class Watches {
     private boolean closed;
 
     /**
-     * @throws IllegalArgumentException if no verb watches with such a request
+     * @throws IllegalArgumentException if no RPC watches with such a request
      * @throws IllegalStateException    if the client is closed
      */
     public Watch start(CallContext context, Message request, WatchSettings settings, WatchListener listener) {
@@ -32,8 +32,8 @@ public final class Watches {
         return task.start();
     }
 
-    /** The verb whose request it is. */
-    @SuppressWarnings("unchecked") // Found by the request's own type; every verb of the service streams WatchResponse.
+    /** The RPC whose request it is. */
+    @SuppressWarnings("unchecked") // Found by the request's own type; every RPC of the service streams WatchResponse.
     private static MethodDescriptor<Message, WatchResponse> methodOf(Message request) {
         for (MethodDescriptor<?, ?> method :
                 WatchServiceGrpc.getServiceDescriptor().getMethods()) {

@@ -103,7 +103,7 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
             taken.run();
             return;
         }
-        // A failure is no news: the server has answered without reading on, or the stream is gone, which is told.
+        // A failure is no news: the server has answered without reading on, or the stream is gone, which is reported.
         ctx.write(new DefaultHttp3DataFrame(Unpooled.wrappedBuffer(frame))).addListener(done -> taken.run());
     }
 

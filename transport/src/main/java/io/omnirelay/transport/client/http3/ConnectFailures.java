@@ -9,7 +9,7 @@ import java.net.UnknownHostException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
 
-/** Tells what a failed attempt to connect has met, from what the kernel, QUIC and BoringSSL report. */
+/** Explains why an attempt to connect has failed, from what the kernel, QUIC and BoringSSL report. */
 final class ConnectFailures {
     /** TLS alert no_application_protocol. Source: RFC 7301 §3.2. */
     private static final int ALERT_NO_APPLICATION_PROTOCOL = 120;

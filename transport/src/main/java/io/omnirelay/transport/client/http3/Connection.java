@@ -170,7 +170,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
      * Closes now; calls in flight are lost.
      *
      * <p>The close uses QUIC's NO_ERROR and not HTTP/3's. Until the server has confirmed the handshake, quiche can
-     * answer an application's close with acknowledgements without end, and Netty does not tell when that is over.
+     * answer an application's close with acknowledgements without end, and Netty does not report when that is over.
      */
     void close() {
         if (channel != null) {
@@ -213,7 +213,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // Packets that make no sense, or a lost connection: the streams tell the calls.
+        // Packets that make no sense, or a lost connection: the streams notify the calls.
         ctx.close();
     }
 }

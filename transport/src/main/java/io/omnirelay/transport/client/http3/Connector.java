@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes one QUIC connection: name, UDP socket, handshake, each of them bounded by the connect timeout.
  *
- * <p>The socket is connected, so that the kernel tells of a closed port at once; every connection has its own.
+ * <p>The socket is connected, so that the kernel reports a closed port at once; every connection has its own.
  * The addresses of a name are tried one after the other.
  */
 final class Connector {

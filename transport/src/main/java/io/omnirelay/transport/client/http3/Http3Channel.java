@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * fails. Calls beyond the server's stream limit wait for their turn. A request that the server has refused
  * unseen is repeated. One endpoint, no load balancing: who wants several makes several channels.
  *
- * <p>Thread: any. Who made it shuts it down.
+ * <p>Thread: any. Its creator must shut it down.
  */
 public final class Http3Channel extends ManagedChannel {
     private final ChannelSettings settings;
@@ -74,17 +74,17 @@ public final class Http3Channel extends ManagedChannel {
         return transport.connection();
     }
 
-    /** Whether the server has sent a packet in answer to the attempt to connect that is under way. */
+    /** Whether the server has sent a packet in answer to the attempt to connect that is in progress. */
     public boolean isAnswered() {
         return transport.isAnswered();
     }
 
-    /** How long the attempt to connect that is under way has waited since its first packet; zero without one. */
+    /** How long the attempt to connect that is in progress has waited since its first packet; zero without one. */
     public Duration waited() {
         return Duration.ofNanos(transport.waitedNanos());
     }
 
-    /** The next call connects anew; calls under way end on the connection that they have. */
+    /** The next call connects anew; calls in flight end on the connection that they have. */
     @Override
     public void enterIdle() {
         transport.reconnect();
@@ -96,14 +96,14 @@ public final class Http3Channel extends ManagedChannel {
         transport.resetBackoff();
     }
 
-    /** Takes no new calls; those under way go on, then the connection closes. */
+    /** Takes no new calls; those in flight go on, then the connection closes. */
     @Override
     public ManagedChannel shutdown() {
         transport.shutdown(false);
         return this;
     }
 
-    /** Takes no new calls and cancels those under way. */
+    /** Takes no new calls and cancels those in flight. */
     @Override
     public ManagedChannel shutdownNow() {
         transport.shutdown(true);

@@ -282,14 +282,14 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         }
         opened.flush();
         opened.read();
-        tellReady();
+        notifyReady();
     }
 
     private void write(ClientStream to, byte[] frame, boolean firstTime) {
         to.writeMessage(frame, () -> {
             if (firstTime) {
                 pendingBytes.addAndGet(-frame.length);
-                tellReady();
+                notifyReady();
             }
         });
     }
@@ -426,10 +426,10 @@ final class Http3ClientCall<Q, R> extends ClientCall<Q, R> {
         if (!changed.isWritable()) {
             unready.set(true);
         }
-        tellReady();
+        notifyReady();
     }
 
-    private void tellReady() {
+    private void notifyReady() {
         if (isReady() && unready.getAndSet(false)) {
             if (isReady()) {
                 callback(() -> listener().onReady());

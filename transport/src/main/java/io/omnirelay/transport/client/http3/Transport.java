@@ -180,14 +180,14 @@ final class Transport {
         state = ConnectivityState.READY;
         // The connection is put to work when its channel has been set up around it.
         loop.execute(() -> {
-            tell(connectionWanted -> connectionWanted.complete(null));
+            notifyWaiters(connectionWanted -> connectionWanted.complete(null));
             serve();
             closeIfShutDown();
         });
         return connection;
     }
 
-    private void tell(Consumer<CompletableFuture<Void>> outcome) {
+    private void notifyWaiters(Consumer<CompletableFuture<Void>> outcome) {
         List<CompletableFuture<Void>> told = List.copyOf(wanted);
         wanted.clear();
         told.forEach(outcome);
@@ -206,7 +206,7 @@ final class Transport {
                 call.fail(failure);
             }
         }
-        tell(connectionWanted -> connectionWanted.completeExceptionally(cause));
+        notifyWaiters(connectionWanted -> connectionWanted.completeExceptionally(cause));
         loop.schedule(this::backoffOver, backoffMs, TimeUnit.MILLISECONDS);
         backoffMs = Math.min(BACKOFF_MAX_MS, backoffMs * 2);
         closeIfShutDown();
@@ -220,7 +220,7 @@ final class Transport {
         serve();
     }
 
-    /** New calls get a new connection; those under way end on the one that they have. Thread: any. */
+    /** New calls get a new connection; those in flight end on the one that they have. Thread: any. */
     void reconnect() {
         loop.execute(() -> {
             Connection connection = current;

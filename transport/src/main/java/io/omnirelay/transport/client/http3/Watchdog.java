@@ -32,7 +32,7 @@ final class Watchdog {
 
     /**
      * @param silence during a call, nothing received for so long: ask; nothing for as long after that: dead
-     * @param dead    is told why
+     * @param dead    receives the reason
      */
     Watchdog(
             QuicChannel channel, Liveness liveness, Duration silence, BooleanSupplier hasCalls, Consumer<String> dead) {

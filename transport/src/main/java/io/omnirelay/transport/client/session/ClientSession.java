@@ -27,8 +27,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One stream of calls. What waits when the stream takes more goes into one frame; whoever finds nobody writing writes.
- * Calls that the answers of a frame lead to wait until all of the frame's answers have been given out ({@link Handout}).
+ * One stream of calls. What waits when the stream takes more goes into one frame; a thread that finds no other writing
+ * writes. Calls that the answers of a frame lead to wait until all of the frame's answers have been given out
+ * ({@link Handout}).
  *
  * <p>Calls that were not sent when the session ends go by themselves. Those that were are in doubt, unless the server has
  * said that it has not looked at them.
@@ -144,7 +145,7 @@ final class ClientSession extends ClientCall.Listener<SessionFrame> {
             try {
                 stream.sendMessage(frame);
             } catch (IllegalStateException e) {
-                // Half-closed or cancelled meanwhile: the stream's end tells the calls.
+                // Half-closed or cancelled meanwhile: the stream's end notifies the calls.
                 stream.cancel("cannot write", e);
             } finally {
                 synchronized (this) {

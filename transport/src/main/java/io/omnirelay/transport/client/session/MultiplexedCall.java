@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  * One unary call that, when it is complete, joins a session or goes by itself. Until its message has been sent it may be
  * moved from the one to the other; then never.
  *
- * <p>The caller's methods come one at a time, but for {@link #cancel}. Whoever ends the call first wins; the listener is told
- * by the winner.
+ * <p>The caller's methods come one at a time, but for {@link #cancel}. The first to end the call wins; the listener is
+ * notified by the winner.
  */
 final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
     private static final Metadata NO_TRAILERS = new Metadata();
@@ -251,7 +251,7 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
     void answered(SessionAnswer answer, Metadata streamHeaders) {
         if (over.compareAndSet(false, true)) {
             context.removeListener(contextCancelled);
-            tell(() -> deliver(answer, streamHeaders));
+            notifyListener(() -> deliver(answer, streamHeaders));
         }
     }
 
@@ -288,12 +288,12 @@ final class MultiplexedCall<Q, R> extends ClientCall<Q, R> {
     void end(Status status, Metadata trailers) {
         if (over.compareAndSet(false, true)) {
             context.removeListener(contextCancelled);
-            tell(() -> listener().onClose(status, trailers));
+            notifyListener(() -> listener().onClose(status, trailers));
         }
     }
 
     /** On the executor that the caller wants to be called on; without one, here. One task, so that order is kept. */
-    private void tell(Runnable news) {
+    private void notifyListener(Runnable news) {
         Executor executor = options.getExecutor();
         if (executor == null) {
             context.run(news);

@@ -244,7 +244,7 @@ final class BridgeCall<Q, R> extends ServerCall<Q, R> {
         }
         stream.later(() -> stream.writeMessage(frame, () -> {
             pendingBytes.addAndGet(-frame.length);
-            tellReady();
+            notifyReady();
         }));
     }
 
@@ -305,10 +305,10 @@ final class BridgeCall<Q, R> extends ServerCall<Q, R> {
         if (!stream.isWritable()) {
             unready.set(true);
         }
-        tellReady();
+        notifyReady();
     }
 
-    private void tellReady() {
+    private void notifyReady() {
         if (isReady() && unready.getAndSet(false)) {
             if (isReady()) {
                 run(() -> listener().onReady());

@@ -62,7 +62,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
     private String methodName = "unknown";
     private long requested;
     private boolean inputEnded;
-    private boolean halfCloseTold;
+    private boolean halfCloseReported;
     private boolean headersWritten;
     private boolean answered;
     private boolean finished;
@@ -232,8 +232,8 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
                 current.message(frame);
             }
         }
-        if (inputEnded && !reader.hasNext() && !halfCloseTold) {
-            halfCloseTold = true;
+        if (inputEnded && !reader.hasNext() && !halfCloseReported) {
+            halfCloseReported = true;
             if (reader.isPartial()) {
                 fail(Status.INTERNAL.withDescription("The request ends in the middle of a message"));
             } else {

@@ -57,7 +57,7 @@ class WatchdogTest {
     @Test
     void heartbeat_findsAClosedPort_thoughTheCallSendsNothing() throws Exception {
         Future<SimpleResponse> call = listen();
-        // Until nothing but beats is under way: an acknowledgement would find the closed port, too.
+        // Until nothing but beats is in flight: an acknowledgement would find the closed port, too.
         awaitPackets(30);
 
         relay.close();

@@ -123,7 +123,7 @@ class HandoutTest {
     }
 
     @Test
-    void frameUnderWay_callsMeanwhileGoTogether_whenItHasLeft() {
+    void frameInFlight_callsMeanwhileGoTogether_whenItHasLeft() {
         one.stream.ready = false;
         call(onOne, () -> {});
         call(onOne, () -> {});
