@@ -1,5 +1,5 @@
-# For the checks with applications outside of this build, which have our artifacts by their coordinates: a folder of their
-# own, $work, with a quorum in it, and a Java of users', $java. To be sourced, in the checkout's root.
+# Shared by the checks of applications outside this build, which depend on our artifacts by their Maven coordinates. Provides a
+# work directory $work with a quorum in it, and $java, a Java like the one users have. Source it in the checkout's root.
 
 work=$(mktemp -d)
 quorum=$work/quorum
@@ -15,7 +15,7 @@ finish() {
 }
 trap finish EXIT
 
-# Users of the SDK may be on 17.
+# Users of the SDK may be on Java 17.
 java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 for candidate in /usr/lib/jvm/*; do
     if [ -x "$candidate/bin/java" ] && grep -q '^JAVA_VERSION="17\.' "$candidate/release" 2>/dev/null; then
@@ -28,7 +28,7 @@ install_modules() {
     mvn -B -ntp -q -Dquick -Dmaven.test.skip=true -pl "$1" -am install >"$work/install.log" 2>&1
 }
 
-# The first of 30 ranges of ports in which nobody answers: for three nodes, and six applications from 30 on.
+# Finds the first of 30 port ranges in which nothing listens. A range serves three nodes, and six applications from offset 30.
 free_base_port() {
     local base offset
     for base in $(seq "${OUTSIDE_BASE_PORT:-24100}" 100 27000); do
@@ -43,7 +43,7 @@ free_base_port() {
     return 1
 }
 
-# Starts a quorum of so many nodes; $work/quorum/client.yaml is for its clients, $base its first port.
+# Starts a quorum with the given number of nodes; $work/quorum/client.yaml is for its clients, $base its first port.
 start_quorum() {
     base=$(free_base_port)
     ./omnirelay quorum up --data "$work/quorum" --nodes "$1" --base-port "$base" >"$work/up.log" 2>&1

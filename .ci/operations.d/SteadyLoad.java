@@ -66,7 +66,8 @@ public final class SteadyLoad {
             clock.scheduleAtFixedRate(
                     () -> {
                         long number = counter.incrementAndGet();
-                        // A document of its own for each of the calls in flight, so that the last one acknowledged is the last one written.
+                        // Each call in flight uses its own document, so that the last one acknowledged is the last one
+                        // written.
                         String name = "steady-" + number % DOCUMENTS;
                         Struct patch = Struct.newBuilder()
                                 .putFields("n" + number, Value.newBuilder().setNumberValue(number).build())
@@ -101,7 +102,7 @@ public final class SteadyLoad {
         }
     }
 
-    /** The newest acknowledged number of each document must be in it. */
+    /** Checks that each document contains the newest number that was acknowledged for it. */
     private static long lost(MeshKitClient client, ConcurrentHashMap<String, Long> acknowledged) {
         long[] lost = {0};
         client.config().list(ListConfigRequest.getDefaultInstance()).forEach(document -> {

@@ -80,7 +80,7 @@ debian_root() {
     echo '127.0.0.1 localhost' >"$root/etc/hosts"
 }
 
-# The same, ready for `inside`. As on a hardened host, nothing in its /tmp can be run.
+# The same, prepared for `inside`. As on a hardened host, nothing in its /tmp can be run.
 empty_root() {
     debian_root ''
     mount --bind "$root" "$root"
@@ -96,7 +96,7 @@ inside() {
     offline chroot --userspec="${user:-0:0}" "$root" env -i -C "${home:-/root}" HOME="${home:-/root}" PATH=/usr/sbin:/usr/bin "$@"
 }
 
-# The commands that follow these words in the README.
+# Prints the commands that follow the given words in the README.
 readme() {
     awk -v words="**$1**" 'index($0, words) == 1 { found = 1 } on && /^```/ { exit } on; found && /^```sh/ { on = 1 }' README.md | grep .
 }
@@ -104,7 +104,7 @@ readme() {
 # The processes of this part's nodes.
 nodes() { grep -ls 'io[.]meshkit.server.RegistryServer' /proc/[0-9]*/cmdline | cut -d/ -f3 || true; }
 
-# So many nodes run. A JVM that refuses its cache says nothing, so the kernel is asked.
+# Checks how many nodes run from the AOT cache. A JVM rejects a cache silently, so this asks the kernel.
 nodes_use_cache() {
     local pid count=0
     for pid in $(nodes); do
@@ -121,7 +121,7 @@ imports() { says 'the sample is imported' '"created": ?1204' omnirelay mesh impo
 
 has_sample() { says "$1" '^320$' lines omnirelay mesh shards list --namespace lakehouse.events -o name; }
 
-# What a registry with the sample is there for.
+# Exercises the main features of a registry that contains the sample mesh.
 exercise() {
     local peer=eu-central-1-worker-015 plan
     has_sample 'shards are listed'
@@ -131,7 +131,7 @@ exercise() {
     check 'the rebalancer completes a plan' omnirelay mesh shards rebalance watch "$plan"
     says 'its shard has moved' "ownerNodeId\": ?\"$peer" omnirelay mesh shards get lakehouse.events events-0000 --json
     check 'configuration is patched' omnirelay mesh config patch mesh --patch '{"packages": true}' --ticket CHG-1
-    check 'the audit history is whole' omnirelay mesh audit verify
+    check 'the audit history is intact' omnirelay mesh audit verify
     check 'the members agree' omnirelay quorum hash
 }
 
@@ -145,7 +145,7 @@ for_one_platform() {
     check "every native library is for $2" fails grep -v "$machine" "$work/machines"
 }
 
-# emulate TREE EMULATOR: puts it before the tree's Java, so that this machine's kernel need not be told of it.
+# emulate TREE EMULATOR: wraps the tree's Java in the emulator, so that it need not be registered with the kernel.
 emulate() {
     local program
     for program in "$1"/runtime/{bin/java,lib/jspawnhelper}; do

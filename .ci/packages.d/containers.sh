@@ -26,7 +26,7 @@ unpack_image() {
 container() {
     local bundle=$work/$1.bundle
     mkdir -p "$bundle"
-    # As Docker fills a new volume.
+    # Populates a new volume as Docker does.
     [ -d "$work/$1" ] || cp -a "$work/bundle/rootfs$volume" "$work/$1"
     jq --arg work "$work" --arg name "$1" --arg host "$2" --arg volume "$volume" --arg words "$(printf '%s\n' "${@:3}")" '
         .root = {path: "\($work)/bundle/rootfs", readonly: true} | .process.terminal = false | del(.process.rlimits)

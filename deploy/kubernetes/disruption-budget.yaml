@@ -1,4 +1,4 @@
-# A drain of nodes takes one member at a time, and none while another is missing.
+# Draining Kubernetes nodes evicts one member at a time, and none while another is down.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

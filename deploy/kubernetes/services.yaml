@@ -1,4 +1,4 @@
-# The name of each member, for the members and for clients with a client.yaml. A member needs its name before it is ready.
+# Gives each member a DNS name, for the members and for clients with a client.yaml. A member needs its name before it is ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,7 +15,7 @@ spec:
     - {name: raft, port: 9442, targetPort: raft}
     - {name: node, port: 9443, targetPort: node}
 ---
-# Any member that serves, for callers that know one address only.
+# Routes to any member that is ready, for callers that know one address only.
 apiVersion: v1
 kind: Service
 metadata:

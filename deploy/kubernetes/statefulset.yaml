@@ -1,4 +1,4 @@
-# Three members. Pod N runs node-(N+1) of `omnirelay quorum init`; README.md says how its files come here.
+# Three members. Pod N runs node-(N+1) of `omnirelay quorum init`; README.md says how to provide its files.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -7,7 +7,7 @@ metadata:
 spec:
   replicas: 3
   serviceName: meshkit-registry-nodes
-  # None is ready before a majority runs. Updates still go one by one.
+  # No pod is ready until a majority runs, so all start together. Updates still replace one pod at a time.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {app.kubernetes.io/name: meshkit-registry}
@@ -17,14 +17,14 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # It hands over and lets calls end, and ends by itself after 25 s.
+      # On shutdown, a node transfers leadership and lets calls finish. It exits by itself after 25 s.
       terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
         runAsUser: 10001
         runAsGroup: 10001
         fsGroup: 10001
-        # Otherwise each start would open the keys to the group, and the node would not use them.
+        # Otherwise each start would make the keys accessible to the group, and the node would refuse them.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: {type: RuntimeDefault}
       affinity:
@@ -40,7 +40,7 @@ spec:
                 labelSelector:
                   matchLabels: {app.kubernetes.io/name: meshkit-registry}
       initContainers:
-        # Takes this node's files from the secret, once: the node renews its certificates in place.
+        # Copies this node's files from the secret only once, because the node renews its certificates in place.
         - name: files
           image: meshkit-registry:latest
           command: [sh, -euc]
@@ -74,7 +74,8 @@ spec:
             - name: OMNIRELAY_SERVER_JAVA_OPTS
               value: -Xms128m -Xmx1g
             - {name: OMNIRELAY_LISTEN_HOST, value: 0.0.0.0}
-            # After the first start: existing. A member that has lost its volume then fetches everything from the others.
+            # Set this to existing after the first start. A member that has lost its volume then fetches everything from the
+            # others.
             - {name: OMNIRELAY_NODE_INITIAL_STATE, value: new}
           ports:
             - {name: https, containerPort: 9440}

@@ -1,11 +1,11 @@
 # promtool test rules alerts.test.yaml
-# What fires is asked for as a whole, by Prometheus's own series ALERTS, so that each test also says that nothing else does.
+# Each test queries all firing alerts through Prometheus's ALERTS series, so it also checks that no other alert fires.
 rule_files: [alerts.yaml]
 evaluation_interval: 1m
 
 tests:
   # 24 hours in which nothing is wrong: calls fail now and then, compactions take disk and give it back, one node is a little
-  # behind at every scrape, some peers end, shards change their owners, certificate files are replaced one by one.
+  # behind at every scrape, some peers expire, shards change their owners, certificate files are replaced one by one.
   - name: a quiet day
     interval: 1m
     input_series:
@@ -194,7 +194,7 @@ tests:
         eval_time: 60m
         exp_samples: []
 
-  # What Prometheus has not asked says nothing about the registry; only that it knows no node is said.
+  # Missing scrapes say nothing about the registry. The only alert is that Prometheus knows no node.
   - name: an hour without scrapes
     interval: 1m
     input_series:

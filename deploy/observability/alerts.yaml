@@ -9,14 +9,14 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: Prometheus knows no node of a registry
+          summary: Prometheus has no registry node to scrape
           runbook_url: docs/alerts.md#meshkitnotwatched
       - alert: MeshkitNodeDown
         expr: up{job=~"meshkit.*"} == 0 and on (job) max by (job) (up{job=~"meshkit.*"}) == 1
         for: 2m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} does not answer, others do"
+          summary: "{{ $labels.instance }} is down, while other nodes are up"
           runbook_url: docs/alerts.md#meshkitnodedown
       - alert: MeshkitAllNodesDown
         expr: max by (job) (up{job=~"meshkit.*"}) == 0
@@ -36,7 +36,7 @@ groups:
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} could not start again: its configuration has a mistake"
+          summary: "{{ $labels.instance }} has an invalid configuration and would fail to restart"
           runbook_url: docs/alerts.md#meshkitconfigurationrefused
       - alert: MeshkitCallsFail
         expr: |
@@ -46,14 +46,14 @@ groups:
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.job }} fail by the registry's own fault"
+          summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.job }} fail with server-side errors"
           runbook_url: docs/alerts.md#meshkitcallsfail
       - alert: MeshkitOverloaded
         expr: sum by (job, instance) (rate(meshkit_admission_refused_total{limit="node"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} refuses calls because it has too many in progress"
+          summary: "{{ $labels.instance }} refuses calls because it has too many in flight"
           runbook_url: docs/alerts.md#meshkitoverloaded
 
   - name: meshkit-leadership
@@ -63,7 +63,7 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations:
-          summary: No node of {{ $labels.job }} that answers knows a leader, so nothing can be written
+          summary: No reachable node of {{ $labels.job }} knows a leader, so nothing can be written
           runbook_url: docs/alerts.md#meshkitnoleader
       - alert: MeshkitLeaderChangesOften
         # The term outlives restarts. The median, because a node that was cut off catches up with all terms at once.
@@ -79,20 +79,20 @@ groups:
           and on (job) sum by (job) (increase(meshkit_lease_expiries_total[10m])) > 0.1 * sum by (job) (meshkit_leases)
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value | humanize }} leases of {{ $labels.job }} have ended within 10 minutes, a tenth of all or more"
+          summary: "{{ $value | humanize }} leases of {{ $labels.job }} have expired within 10 minutes, a tenth of all or more"
           runbook_url: docs/alerts.md#meshkitpeersexpire
       - alert: MeshkitExpiryGuardEngaged
         expr: max by (job) (meshkit_lease_expiry_guard_engaged) == 1
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: So many peers of {{ $labels.job }} are silent at once that none is taken for gone
+          summary: So many peers of {{ $labels.job }} stopped sending keep-alives at once that the mass-expiry guard keeps them from expiring
           runbook_url: docs/alerts.md#meshkitexpiryguardengaged
 
   - name: meshkit-replication
     rules:
       - alert: MeshkitMemberBehind
-        # It lacks what another had a minute ago, however much that is.
+        # The member has not reached the revision that another had a minute ago, however small or large the gap is.
         expr: |
           meshkit_raft_troubled == 1
           or meshkit_revision < on (job) group_left () max by (job) (meshkit_revision offset 1m)
@@ -102,7 +102,7 @@ groups:
           summary: "{{ $labels.instance }} runs, but does not keep up with the others"
           runbook_url: docs/alerts.md#meshkitmemberbehind
       - alert: MeshkitLogSlow
-        # Only where enough is written: the quantile of an idle node remembers its start.
+        # Only for nodes that write enough: the quantile of an idle node still reflects its startup.
         expr: |
           meshkit_raft_log_sync_duration_seconds{quantile="0.99"}
             > on (job, instance) group_left () 0.5 * meshkit_raft_election_timeout_seconds
@@ -120,11 +120,11 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: The disk of {{ $labels.instance }} is nearly full; as the leader it refuses what adds
+          summary: The disk of {{ $labels.instance }} is nearly full; as the leader it refuses writes that add data
           runbook_url: docs/alerts.md#meshkitdisklow
       - alert: MeshkitDiskFillsSoon
-        # By its own pace, and by the space that this node needs. A compaction or two do not make a trend: there must be values
-        # of some hours, and half of the disk in use.
+        # Extrapolates this node's own disk usage, and compares it with the space that this node needs. One or two compactions are
+        # not a trend, so there must be several hours of samples, and half of the disk must be in use.
         expr: |
           predict_linear(meshkit_disk_free_bytes[6h], 86400) < meshkit_disk_reserve_bytes
           and meshkit_disk_free_bytes < 0.5 * meshkit_disk_size_bytes
@@ -136,7 +136,7 @@ groups:
           summary: The disk of {{ $labels.instance }} will be nearly full within a day
           runbook_url: docs/alerts.md#meshkitdiskfillssoon
       - alert: MeshkitRecordsNearLimit
-        # A kind of which there is only ever one is not full.
+        # A record kind that is limited to a single record does not count as full.
         expr: max by (job, kind) (meshkit_records / (meshkit_records_max > 1)) > 0.8
         for: 15m
         labels: {severity: warning}
@@ -160,20 +160,20 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The last plan of {{ $value }} namespaces of {{ $labels.job }} has failed
+          summary: The last rebalancing plan of {{ $value }} namespaces of {{ $labels.job }} has failed
           runbook_url: docs/alerts.md#meshkitrebalancefailed
 
   - name: meshkit-transport
     rules:
       - alert: MeshkitCertificateEnds
-        # Two weeks before, or in the last fifth of a shorter life.
+        # Fires two weeks before expiry, or in the last fifth of a shorter lifetime.
         expr: |
           omnirelay_tls_certificate_expiry_seconds < 1209600
           and omnirelay_tls_certificate_expiry_seconds < 0.2 * omnirelay_tls_certificate_validity_seconds
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: The certificate of {{ $labels.instance }} for {{ $labels.endpoint }} ends in {{ $value | humanizeDuration }}
+          summary: The certificate of {{ $labels.instance }} for {{ $labels.endpoint }} expires in {{ $value | humanizeDuration }}
           runbook_url: docs/alerts.md#meshkitcertificateends
       - alert: MeshkitCertificateNotUsed
         expr: omnirelay_tls_problem == 1
@@ -194,21 +194,21 @@ groups:
         for: 1h
         labels: {severity: critical}
         annotations:
-          summary: In {{ $value | humanizeDuration }} nobody can administer {{ $labels.job }} any more
+          summary: All admin access to {{ $labels.job }} expires in {{ $value | humanizeDuration }}
           runbook_url: docs/alerts.md#meshkitadministrationends
       - alert: MeshkitCredentialsEnd
         expr: max by (job, kind) (meshkit_access_ending) > 0
         for: 1h
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} of {{ $labels.job }} end within a week, of the kind {{ $labels.kind }}"
+          summary: "{{ $value }} credentials of the kind {{ $labels.kind }} in {{ $labels.job }} expire within a week"
           runbook_url: docs/alerts.md#meshkitcredentialsend
       - alert: MeshkitPolicyViolated
         expr: max by (job) (omnirelay_policy_violations) > 0
         for: 15m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} endpoints of {{ $labels.job }} break the transport policy"
+          summary: "{{ $value }} endpoints of {{ $labels.job }} violate the transport policy"
           runbook_url: docs/alerts.md#meshkitpolicyviolated
       - alert: MeshkitQuicBlocked
         expr: |
@@ -220,7 +220,8 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.job }} fell back from HTTP/3, because UDP did not get through"
           runbook_url: docs/alerts.md#meshkitquicblocked
 
-  # Each region is a job. What all regions know alike is told by the primary alone. The minimum ignores a node that is cut off.
+  # Each region is a job. Conditions that all regions see are reported only for the primary. The minimum ignores a node that is
+  # cut off.
   - name: meshkit-regions
     rules:
       - alert: MeshkitRegionSilent
@@ -244,7 +245,7 @@ groups:
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} still copies all records, and cannot take over"
+          summary: "{{ $labels.job }} is still copying all records (backfill), and cannot take over"
           runbook_url: docs/alerts.md#meshkitbackfillstuck
       - alert: MeshkitRegionInvalidated
         expr: max by (job) (mesh_replication_lost_records) and on (job) mesh_replication_role{role="invalidated"} == 1
@@ -258,7 +259,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: A failover does not end in {{ $labels.job }}, and writes wait
+          summary: A failover is stuck in {{ $labels.job }}, and writes are blocked
           runbook_url: docs/alerts.md#meshkitfailoverstuck
       - alert: MeshkitWritesFenced
         expr: min by (job) (mesh_replication_fenced) == 1 and on (job) mesh_replication_role{role="primary"} == 1

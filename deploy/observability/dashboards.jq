@@ -1,7 +1,7 @@
-# The source of dashboards/*.json. Change a panel here, then write the files anew:
+# The source of dashboards/*.json. Change a panel here, then regenerate the files:
 #   for name in $(jq -nr -f dashboards.jq | jq -r keys[]); do jq -n -f dashboards.jq | jq ".[\"$name\"]" >"dashboards/$name.json"; done
 
-# One line for each of the queries: {"legend": "expression"}. The help is what a person needs to judge the picture.
+# One line for each of the queries: {"legend": "expression"}. The help text explains how to read the graph.
 def panel($title; $unit; $help; $queries): {
     type: "timeseries",
     $title,
@@ -50,26 +50,26 @@ def dashboard($title; $panels): {
     liveness: dashboard("Liveness"; [
         panel("Nodes that answer"; "short"; "1: scraped. A node that is missing here is down or cannot be reached from Prometheus."; {
             "{{instance}}": "up{JOB}"}),
-        panel("Time since the start"; "s"; "A saw is a node that starts again and again: see its log."; {
+        panel("Time since the start"; "s"; "A sawtooth pattern means that the node keeps restarting: see its log."; {
             "{{instance}}": "meshkit_process_uptime_seconds{JOB}"}),
         panel("Calls by result"; "reqps"; "NO_LEADER, NO_QUORUM, LEADERSHIP_LOST and INTERNAL are the registry's fault, most others the caller's."; {
             "{{code}}": "sum by (code) (rate(meshkit_requests_total{JOB}[$__rate_interval]))"}),
-        panel("Duration of calls"; "s"; "Of all verbs but watches."; {
+        panel("Duration of calls"; "s"; "All RPCs except watches."; {
             "99 %": "histogram_quantile(0.99, sum by (le) (rate(meshkit_request_duration_seconds_bucket{JOB, verb!~\"Watch.*\"}[$__rate_interval])))",
             "50 %": "histogram_quantile(0.5, sum by (le) (rate(meshkit_request_duration_seconds_bucket{JOB, verb!~\"Watch.*\"}[$__rate_interval])))"}),
-        panel("Slowest verbs, 99 %"; "s"; "The ten slowest."; {
+        panel("Slowest RPCs, 99 %"; "s"; "The ten slowest."; {
             "{{verb}}": "topk(10, histogram_quantile(0.99, sum by (le, verb) (rate(meshkit_request_duration_seconds_bucket{JOB, verb!~\"Watch.*\"}[$__rate_interval]))))"}),
-        panel("Calls in progress"; "short"; "Beyond the limit they are refused."; {
+        panel("Calls in progress"; "short"; "Calls above the limit are refused."; {
             "{{instance}}": "meshkit_admission_calls{JOB}",
             "limit": "min(meshkit_admission_calls_max{JOB})"}),
-        panel("Refused calls"; "reqps"; "rate and identity: one caller is too eager. node: this node has too much to do."; {
+        panel("Refused calls"; "reqps"; "rate and identity: one caller sends too many calls. node: this node is overloaded."; {
             "{{limit}}": "sum by (limit) (rate(meshkit_admission_refused_total{JOB}[$__rate_interval]))",
             "access: {{code}}": "sum by (code) (rate(meshkit_access_denied_total{JOB}[$__rate_interval]))"}),
-        panel("Heap"; "percentunit"; "Garbage included: only a floor that rises says something."; {
+        panel("Heap"; "percentunit"; "Includes garbage, so only a rising minimum indicates a problem."; {
             "{{instance}}": "meshkit_jvm_heap_used_bytes{JOB} / meshkit_jvm_heap_max_bytes{JOB}"}),
-        panel("Peers by lease"; "short"; "held: the mass-expiry guard takes them for cut off, not for gone."; {
+        panel("Peers by lease"; "short"; "held: the mass-expiry guard assumes that they are only cut off, and does not expire them."; {
             "{{state}}": "sum by (state) (meshkit_leases{JOB})"}),
-        panel("Peers that fell silent"; "short"; "In the last ten minutes."; {
+        panel("Peers that stopped sending keep-alives"; "short"; "In the last ten minutes."; {
             "suspect": "sum(increase(meshkit_lease_suspects_total{JOB}[10m]))",
             "left": "sum(increase(meshkit_lease_expiries_total{JOB}[10m]))"})
     ]),
@@ -78,21 +78,21 @@ def dashboard($title; $panels): {
             "{{instance}}": "meshkit_raft_role{JOB, role=\"leader\"}"}),
         panel("Term"; "short"; "Each step is an election. It outlives restarts."; {
             "{{job}}": "max by (job) (meshkit_raft_term{JOB})"}),
-        panel("Who starts elections"; "short"; "In the last ten minutes. Always the same node: it is cut off or slow. Different ones: the leader is."; {
+        panel("Who starts elections"; "short"; "In the last ten minutes. If it is always the same node, that node is cut off or slow. If the nodes differ, the leader is."; {
             "{{instance}}": "increase(meshkit_raft_elections_total{JOB}[10m])",
             "{{instance}}, the leader's process was gone": "increase(meshkit_raft_early_elections_total{JOB}[10m])"}),
         panel("Silence of followers"; "s"; "Time since the leader has heard from each."; {
             "{{follower}}": "max by (follower) (meshkit_raft_follower_silence_seconds{JOB})"}),
-        panel("Revisions behind the first"; "short"; "Nodes are not asked at the same moment, so a busy quorum always shows some. A line that rises is a node that does not keep up."; {
+        panel("Revisions behind the most advanced node"; "short"; "Nodes are not scraped at the same moment, so a busy quorum always shows some lag. A line that rises is a node that does not keep up."; {
             "{{instance}}": "max by (job) (meshkit_revision{JOB}) - on (job) group_right meshkit_revision{JOB}"}),
         panel("Members in trouble"; "short"; "1: it lags without progress, has no vote, or recovers lost data."; {
             "{{instance}}": "meshkit_raft_troubled{JOB}"}),
-        panel("From the leader to a follower and back, 99 %"; "s"; "With the follower's disk."; {
+        panel("From the leader to a follower and back, 99 %"; "s"; "Includes the follower's disk write."; {
             "{{follower}}": "max by (follower) (meshkit_raft_follower_append_duration_seconds{JOB, quantile=\"0.99\"})"}),
         panel("Changes of leader in scopes"; "short"; "Leaderships of the applications. In the last ten minutes."; {
             "changes": "max(increase(mesh_leadership_transitions_total{JOB}[10m]))",
             "refused, because the sender no longer led": "max(increase(mesh_leadership_split_brain_total{JOB}[10m]))"}),
-        panel("Scopes without a leader, 99 %"; "s"; "How long, before somebody was elected."; {
+        panel("Scopes without a leader, 99 %"; "s"; "How long a scope had no leader before one was elected."; {
             "{{job}}": "histogram_quantile(0.99, sum by (le, job) (rate(mesh_leadership_election_duration_seconds_bucket{JOB}[10m])))"})
     ]),
     replication: dashboard("Replication"; [
@@ -111,10 +111,10 @@ def dashboard($title; $panels): {
             "{{job}}: failover": "max by (job) (mesh_replication_failing_over{JOB})"}),
         panel("Records copied"; "wps"; "By the leader of each following region."; {
             "{{job}}": "sum by (job) (rate(mesh_replication_records_total{JOB}[$__rate_interval]))"}),
-        panel("Copying begun anew"; "short"; "In the last ten minutes. A backfill copies everything: the region was new, rejoined, or away for longer than the journal reaches."; {
+        panel("Replication restarts"; "short"; "In the last ten minutes. A backfill copies everything: the region was new, rejoined, or away for longer than the journal reaches."; {
             "{{job}}: failures": "sum by (job) (increase(mesh_replication_failures_total{JOB}[10m]))",
             "{{job}}: backfills": "sum by (job) (increase(mesh_replication_backfills_total{JOB}[10m]))"}),
-        panel("Lost changes"; "short"; "Of an invalidated region, until: omnirelay mesh replication rejoin"; {
+        panel("Lost changes"; "short"; "Changes of an invalidated region that the primary lacks. Shown until you run: omnirelay mesh replication rejoin"; {
             "{{job}}": "max by (job) (mesh_replication_lost_records{JOB})"}),
         panel("Clusters by state"; "short"; "Drift: descriptors that contradict the role of their region."; {
             "{{state}}": "max by (state) (mesh_cluster_state{JOB})",
@@ -123,28 +123,28 @@ def dashboard($title; $panels): {
     shards: dashboard("Shards and rebalancing"; [
         panel("Namespaces by state"; "short"; "As in: omnirelay mesh shards rebalance status"; {
             "{{state}}": "sum by (state) (meshkit_rebalance_state{JOB})"}),
-        panel("Shards on their way"; "short"; "Moving: the holder has not let go yet. Without an owner: nobody works on them."; {
+        panel("Shards that are moving or have no owner"; "short"; "Moving: the holder has not released the shard yet. Without an owner: nobody works on them."; {
             "moving": "sum(meshkit_rebalance_shards_in_flight{JOB})",
             "without an owner": "sum(meshkit_rebalance_shards_unowned{JOB})"}),
-        panel("Duration of plans, 90 %"; "s"; "Of those that have ended in the last hour."; {
+        panel("Duration of plans, 90 %"; "s"; "Plans that finished in the last hour."; {
             "{{job}}": "histogram_quantile(0.9, sum by (le, job) (rate(meshkit_rebalance_duration_seconds_bucket{JOB}[1h])))"}),
         panel("Approvals"; "short"; "In the last hour."; {
             "{{job}}": "max by (job) (increase(meshkit_rebalance_plan_approvals_total{JOB}[1h]))"}),
         panel("Watches"; "short"; "Workers learn from them which shards are theirs."; {
             "{{instance}}": "meshkit_watchers{JOB}",
             "limit of a node": "min(meshkit_watchers_max{JOB})"}),
-        panel("Slowest watch"; "short"; "Revisions behind. Beyond the buffer it has to read the store."; {
+        panel("Slowest watch"; "short"; "Revisions behind. A watch that falls behind the buffer has to read from the store."; {
             "{{instance}}": "meshkit_watch_lag_revisions_max{JOB}",
             "buffer of {{instance}}": "meshkit_watch_buffer_revisions{JOB}"})
     ]),
     transport: dashboard("Transport"; [
         panel("Calls by transport"; "reqps"; "grpc-h3 and http3 are HTTP/3."; {
             "{{transport}}": "sum by (transport) (rate(omnirelay_negotiated_total{JOB}[$__rate_interval]))"}),
-        panel("Downgrades by reason"; "reqps"; "Calls that did not use the best way. quic_blocked: UDP does not get through."; {
+        panel("Downgrades by reason"; "reqps"; "Calls that did not use a preferred transport and encoding. quic_blocked: UDP does not get through."; {
             "{{reason}}": "sum by (reason) (rate(omnirelay_downgrades_total{JOB}[$__rate_interval]))"}),
         panel("Open connections"; "short"; "By protocol."; {
             "{{protocol}}": "sum by (protocol) (omnirelay_connections_opened_total{JOB} - omnirelay_connections_closed_total{JOB})"}),
-        panel("Refused connections"; "cps"; "By reason; the log names one address in a second."; {
+        panel("Refused connections"; "cps"; "By reason; at most one address per second is logged."; {
             "{{reason}}": "sum by (reason) (rate(omnirelay_connections_refused_total{JOB}[$__rate_interval]))"}),
         panel("Calls in progress"; "short"; "Streams included."; {
             "{{transport}}": "sum by (transport) (omnirelay_calls_open{JOB})"}),
@@ -154,26 +154,26 @@ def dashboard($title; $panels): {
         panel("Transport policy"; "short"; "Violations, and calls refused by the policy in the last ten minutes."; {
             "violations": "max(omnirelay_policy_violations{JOB})",
             "refused": "sum(increase(omnirelay_policy_refused_total{JOB}[10m]))"}),
-        panel("Certificates: time left"; "s"; "Negative: ended."; {
+        panel("Certificates: time left"; "s"; "Negative: expired."; {
             "{{instance}} {{endpoint}}": "omnirelay_tls_certificate_expiry_seconds{JOB}"})
     ]),
     storage: dashboard("Storage"; [
-        panel("Free disk"; "bytes"; "Below the reserve the disk is low, and a leader refuses what adds."; {
+        panel("Free disk"; "bytes"; "Below the reserve the disk is low, and a leader refuses writes that add data."; {
             "{{instance}}": "meshkit_disk_free_bytes{JOB}",
             "reserve of {{instance}}": "meshkit_disk_reserve_bytes{JOB}"}),
         panel("Data directories"; "bytes"; "Store, Raft log and snapshots."; {
             "{{instance}}": "meshkit_data_bytes{JOB}",
             "{{instance}}, log": "meshkit_raft_log_closed_bytes{JOB} + meshkit_raft_log_open_bytes{JOB}"}),
-        panel("Making entries durable, 99 %"; "s"; "What the disk takes for a sync. Every mutation waits for it on a majority. An idle node shows old values."; {
+        panel("Making entries durable, 99 %"; "s"; "The time that a disk sync takes. Every mutation waits for it on a majority. An idle node shows old values."; {
             "{{instance}}": "meshkit_raft_log_sync_duration_seconds{JOB, quantile=\"0.99\"}"}),
-        panel("Revisions and log entries"; "wps"; "One entry carries many changes when there are many."; {
+        panel("Revisions and log entries"; "wps"; "Under load, one entry carries many changes."; {
             "revisions": "max(rate(meshkit_revisions_applied_total{JOB}[$__rate_interval]))",
             "entries": "max(rate(meshkit_raft_log_entries_total{JOB}[$__rate_interval]))"}),
         panel("Records"; "short"; "By kind."; {
             "{{kind}}": "max by (kind) (meshkit_records{JOB}) > 0"}),
-        panel("Records: share of the limit"; "percentunit"; "At 100 % new ones answer LIMIT_EXCEEDED."; {
+        panel("Records: share of the limit"; "percentunit"; "At 100 % new records are refused with LIMIT_EXCEEDED."; {
             "{{kind}}": "topk(5, max by (kind) (meshkit_records{JOB} / (meshkit_records_max{JOB} > 1)))"}),
-        panel("Journal"; "bytes"; "The oldest entries go beyond the limit, and watches that were away for longer start over."; {
+        panel("Journal"; "bytes"; "Above the limit the oldest entries are removed, and watches that were away for longer start over."; {
             "{{instance}}": "meshkit_journal_bytes{JOB}",
             "limit": "min(meshkit_journal_bytes_max{JOB})"}),
         panel("Writes refused for lack of disk"; "reqps"; "By the leader."; {

@@ -20,7 +20,7 @@
     <packages.aot>true</packages.aot>
     <!-- The jmods of a JDK for the other processor, to make its packages instead of this machine's. -->
     <packages.jmods/>
-    <!-- Whoever publishes a .deb says where to write to. -->
+    <!-- The publisher of a .deb sets the contact address. -->
     <packages.maintainer>MeshKit Registry maintainers &lt;maintainers@meshkit.invalid&gt;</packages.maintainer>
     <packages.out>target/packages</packages.out>
 

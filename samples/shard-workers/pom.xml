@@ -35,7 +35,7 @@
         <version>3.14.1</version>
       </plugin>
       <plugin>
-        <!-- What it runs with, in target/lib. -->
+        <!-- Copies the runtime dependencies to target/lib. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.9.0</version>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <!-- Or of Spring Boot 4: nothing else changes. -->
+    <!-- A version of Spring Boot 4 also works, without other changes. -->
     <version>3.5.16</version>
     <relativePath/>
   </parent>

@@ -3,7 +3,7 @@ apiVersion: batch/v1
 kind: Job
 metadata: {name: meshkit-scenarios}
 spec:
-  # What has failed is not done to the quorum again.
+  # Do not repeat a failed run against the quorum.
   backoffLimit: 0
   template:
     spec:

@@ -1,7 +1,7 @@
 # shellcheck shell=bash disable=SC2034
 # What the steps of ../build share, with a directory $work for each. To be sourced, in the checkout's root.
 
-# Nothing of the builder's goes into a package.
+# Nothing specific to the build machine goes into a package.
 export LC_ALL=C.UTF-8 TZ=UTC
 umask 022
 
@@ -14,7 +14,8 @@ fail() {
     exit 1
 }
 
-# Gives the files below $1 plain modes and one time. An AOT cache fits only jars of the time at which it saw them.
+# Gives the files below $1 plain modes and the same modification time. An AOT cache is valid only while the jars' times are
+# unchanged.
 settle() {
     chmod -R u=rwX,go=rX "$1"
     find "$1" -exec touch --no-dereference --date="@$SOURCE_DATE_EPOCH" {} +

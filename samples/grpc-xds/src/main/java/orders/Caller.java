@@ -16,14 +16,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** Calls orders by name, 200 times a second, and repeats no call. It knows nothing of the registry. */
+/** Calls orders by name, 200 times a second, and retries no call. It knows nothing of the registry. */
 final class Caller implements AutoCloseable {
     private final ManagedChannel channel =
             Grpc.newChannelBuilder("xds:///orders", InsecureChannelCredentials.create()).build();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     private final List<Call> calls = new ArrayList<>();
 
-    /** @param answer who has answered; empty if the call has failed */
+    /** @param answer the instance that answered; empty if the call has failed */
     record Call(long beganNanos, CompletableFuture<String> answer) {}
 
     Caller() {

@@ -26,8 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * Starts twenty instances in two regions, takes some away while a {@link Caller} calls, and counts what fails. Argument, if
- * wanted: the directory of a quorum of your own, one of whose nodes it then kills.
+ * Starts twenty instances in two regions, removes some while a {@link Caller} calls them, and counts failed calls. The
+ * optional argument is the directory of a quorum of your own; the drill then also kills one of its nodes.
  */
 public final class Drill {
     private static final MutationOptions WHY =
@@ -59,10 +59,10 @@ public final class Drill {
         List<String> standby = startRegion("us", ClusterState.CLUSTER_STATE_PASSIVE, 6);
         try (Caller caller = new Caller()) {
             awaitExpected(caller);
-            System.out.println("step                                calls failed  last to the former ones");
+            System.out.println("step                                calls failed  last call to a removed instance");
             step(caller, "an instance is drained", Duration.ZERO, () -> drain("eu-1"));
             step(caller, "an instance is killed", Instance.LEASE, () -> signal("KILL", "eu-2"));
-            // Its connections stay open, so only its lease tells.
+            // Its connections stay open, so only the expiry of its lease reveals the failure.
             step(caller, "an instance freezes", Instance.LEASE.plusSeconds(1), () -> signal("STOP", "eu-3"));
             if (quorum != null) {
                 step(caller, "the caller's node dies; a drain", Duration.ZERO, () -> {
@@ -90,7 +90,7 @@ public final class Drill {
                             "-cp", System.getProperty("java.class.path"), Instance.class.getName(), id, name)
                     .inheritIO()
                     .start());
-            // Two at a time, so that a small machine keeps the leases of the others.
+            // Two at a time, so that on a small machine the running instances do not lose their leases.
             ListPeersRequest orders = ListPeersRequest.newBuilder().setRole("orders").build();
             await("instances to register", () -> registry.peers().list(orders).count() >= instances.size() - 1);
         }
@@ -119,7 +119,7 @@ public final class Drill {
         ProcessHandle.of(pid).orElseThrow().destroyForcibly();
     }
 
-    /** @param tolerated calls that begin so soon after the step may fail */
+    /** @param tolerated calls that begin within this time after the step may fail */
     private void step(Caller caller, String name, Duration tolerated, Step step) throws Exception {
         long began = System.nanoTime();
         step.run();
@@ -136,7 +136,7 @@ public final class Drill {
         passed &= good;
     }
 
-    /** Until the calls of two seconds were answered by all expected instances, and by no other. */
+    /** Waits until, for two seconds, calls are answered by all expected instances and by no other. */
     private void awaitExpected(Caller caller) throws InterruptedException {
         long window = TimeUnit.SECONDS.toNanos(2);
         long began = System.nanoTime();
@@ -151,7 +151,7 @@ public final class Drill {
         long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
         while (!condition.getAsBoolean()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("waited in vain for " + what);
+                throw new IllegalStateException("timed out waiting for " + what);
             }
             Thread.sleep(200);
         }

@@ -5,7 +5,7 @@ import com.google.protobuf.StringValue;
 import io.grpc.MethodDescriptor;
 import io.grpc.protobuf.ProtoUtils;
 
-/** The service's one method, which says who answers. Yours would be generated from a proto. */
+/** The service's one method, which names the instance that answers. Yours would be generated from a proto. */
 final class Orders {
     static final MethodDescriptor<Empty, StringValue> WHO = MethodDescriptor.newBuilder(
                     ProtoUtils.marshaller(Empty.getDefaultInstance()),

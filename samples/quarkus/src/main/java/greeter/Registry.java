@@ -12,7 +12,7 @@ import jakarta.inject.Singleton;
 import java.nio.file.Path;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
-/** What the application has of the registry. */
+/** The application's connection to the registry. */
 @Singleton
 class Registry {
     @Produces

@@ -20,7 +20,7 @@ final class Fleet implements AutoCloseable {
     private final Path directory;
     private final Map<String, Process> running = new LinkedHashMap<>();
     private final Map<Path, String> files = new LinkedHashMap<>();
-    /** Of the processes that run and are not paused. */
+    /** The files of the processes that are running and not paused. */
     private final Map<String, Path> written = new HashMap<>();
 
     Fleet(String namespace) throws IOException {
@@ -77,7 +77,7 @@ final class Fleet implements AutoCloseable {
         signal("TERM", node);
         written.remove(node);
         if (!running.remove(node).waitFor(2, TimeUnit.MINUTES)) {
-            throw new IllegalStateException(node + " does not end; see " + directory);
+            throw new IllegalStateException(node + " does not exit; see " + directory);
         }
     }
 
@@ -85,7 +85,7 @@ final class Fleet implements AutoCloseable {
         return List.copyOf(running.keySet());
     }
 
-    /** What all have done, also those that are gone. */
+    /** The work recorded by all workers, including those that have exited. */
     List<Holds.Hold> holds() throws IOException {
         return holds(files.keySet());
     }
@@ -100,7 +100,7 @@ final class Fleet implements AutoCloseable {
         return all;
     }
 
-    /** On how many shards somebody is at work now. */
+    /** The number of shards that are being worked on now. */
     long worked() throws IOException {
         long since = System.nanoTime() - AT_WORK_NANOS;
         return holds(written.values()).stream()

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * When one process has worked on which shard. It is a file in memory: what was written stays when the process is killed. Times
- * are of {@link System#nanoTime}, which all processes of a Linux machine share.
+ * Records when one process worked on which shard. The file is memory-mapped, so its contents survive if the process is
+ * killed. Times come from {@link System#nanoTime}, which all processes of a Linux machine share.
  */
 final class Holds {
     private static final int SIZE = 1 << 20;
@@ -20,7 +20,7 @@ final class Holds {
     private final MappedByteBuffer file;
     private int end = Long.BYTES;
 
-    /** @param node the worker, @param first and last when it began, and when it last was at work */
+    /** The worker {@code node} worked on the shard from the time {@code first} to the time {@code last}. */
     record Hold(String node, int shard, long epoch, long first, long last) {}
 
     private Holds(MappedByteBuffer file) {
@@ -36,7 +36,7 @@ final class Holds {
         }
     }
 
-    /** @return where {@link #goOn} finds it */
+    /** @return the position of the new entry, for {@link #goOn} */
     synchronized int begin(int shard, long epoch, long nanos) {
         int at = end;
         file.putLong(at, shard);

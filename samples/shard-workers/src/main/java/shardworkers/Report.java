@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/** Looks at all work from outside: who began on a shard before another had stopped, and how long nobody worked on one. */
+/** Compares the workers' records to find overlaps on a shard, and how long shards had no worker. */
 final class Report {
     private static final double MOVED_MAX = 1.2;
     private static final long AT_WORK_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -18,12 +18,12 @@ final class Report {
     private final int workers;
     private boolean good = true;
 
-    /** One part of the run, from its begin to the begin of the next. */
+    /** One part of the run, from its start to the start of the next. */
     static final class Part {
         final String name;
         final long gapMaxMs;
         final long begin = System.nanoTime();
-        /** Workers that went, with the times, and workers that came. */
+        /** The workers that left, with the times, and the workers that joined. */
         final Map<Long, String> gone = new TreeMap<>();
         final Set<String> come = new HashSet<>();
         long end;
@@ -79,7 +79,10 @@ final class Report {
                 part.name, moved, mark(few), hadTo, gapNanos / 1e9, mark(quick), doubled, mark(doubled == 0));
     }
 
-    /** The shards of workers that went, and what those that came needed from others for their fair share. */
+    /**
+     * The moves that were necessary: the shards of workers that left, plus those that new workers needed from others
+     * for their fair share.
+     */
     private long hadTo(Part part, Map<String, Integer> inherited, Map<String, Integer> balanced) {
         long left = 0;
         for (Map.Entry<Long, String> gone : part.gone.entrySet()) {
@@ -104,7 +107,7 @@ final class Report {
         return good ? " " : "!";
     }
 
-    /** Nothing was beyond its limit. */
+    /** Whether all measurements were within their limits. */
     boolean isGood() {
         return good;
     }

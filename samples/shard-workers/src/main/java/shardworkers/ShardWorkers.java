@@ -43,8 +43,8 @@ public final class ShardWorkers {
     }
 
     /**
-     * {@code [--workers 20] [--shards 1000] [--quorum DIR]}: with the directory of a quorum of its own, it kills that one's
-     * leader, too. The quorum is that of OMNIRELAY_CONTEXT.
+     * {@code [--workers 20] [--shards 1000] [--quorum DIR]}: if {@code --quorum} names the directory of a quorum of
+     * your own, its leader is killed too. The sample connects to the quorum of OMNIRELAY_CONTEXT.
      */
     public static void main(String[] args) throws Exception {
         int workers = 20;
@@ -59,7 +59,7 @@ public final class ShardWorkers {
             }
         }
         boolean good;
-        // Its workers take all processors when they start.
+        // The workers use all CPUs while they start, so calls need a long deadline.
         CallSettings patient = CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(2));
         try (MeshKitClient client = ClientContext.load(Path.of(System.getenv("OMNIRELAY_CONTEXT"))).toBuilder()
                         .settings(patient)
@@ -120,7 +120,7 @@ public final class ShardWorkers {
         return part;
     }
 
-    /** The first ones are the ones that have run longest. */
+    /** The workers that have run longest come first. */
     private void restart(Report.Part part, List<String> nodes) throws Exception {
         for (String node : nodes) {
             part.gone.put(System.nanoTime(), node);
@@ -152,13 +152,13 @@ public final class ShardWorkers {
         long end = System.nanoTime() + 300_000_000_000L;
         while (!condition.call()) {
             if (System.nanoTime() - end > 0) {
-                throw new IllegalStateException("it takes more than five minutes");
+                throw new IllegalStateException("timed out after five minutes");
             }
             Thread.sleep(100);
         }
     }
 
-    /** Many at a time. */
+    /** Makes the calls concurrently, 100 at a time. */
     private static void each(int count, IntFunction<CompletableFuture<?>> call) {
         for (int from = 0; from < count; from += 100) {
             CompletableFuture.allOf(IntStream.range(from, Math.min(count, from + 100))

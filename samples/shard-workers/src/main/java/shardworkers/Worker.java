@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One worker process. Its work on a shard is to say, every few milliseconds, that it is at work. */
+/** One worker process. Its work on a shard is to record, every few milliseconds, that it is working. */
 final class Worker implements ShardHandler {
     private static final long PACE_MS = 5;
 
@@ -24,7 +24,7 @@ final class Worker implements ShardHandler {
         this.holds = holds;
     }
 
-    /** Arguments: the namespace, the node id, the file for what it does. */
+    /** Arguments: the namespace, the node id, the file in which it records its work. */
     public static void main(String[] args) throws IOException, InterruptedException {
         Worker worker = new Worker(Holds.open(Path.of(args[2])));
         MeshKitClient client = MeshKitClient.open(ClientContext.load(Path.of(System.getenv("OMNIRELAY_CONTEXT"))));
@@ -68,7 +68,7 @@ final class Worker implements ShardHandler {
             goOn();
         }
 
-        /** The time is taken before it asks: the process may be paused at any point. */
+        /** Reads the time before it checks ownership, because the process may be paused at any point. */
         synchronized void goOn() {
             long now = System.nanoTime();
             if (stopped || !shard.isOwned()) {

@@ -10,7 +10,7 @@ import org.springframework.stereotype.Component;
 import org.springframework.web.client.RestClient;
 import org.springframework.web.client.RestClientException;
 
-/** What only the leader does. */
+/** The task that only the leader runs. */
 @Component
 class OthersGreeter implements LeaderLoop.Work {
     private static final Logger LOG = LoggerFactory.getLogger(OthersGreeter.class);

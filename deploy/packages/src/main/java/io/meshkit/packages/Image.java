@@ -25,7 +25,7 @@ public final class Image {
 
     private final Path tree;
 
-    /** Of all files: the AOT caches fit no jars of another time. */
+    /** The modification time of all files. The AOT caches are not valid for jars with another time. */
     private final Instant time;
 
     private Image(Path tree) throws IOException {
