@@ -54,7 +54,7 @@ public final class LeadershipHandle implements AutoCloseable {
         return handle;
     }
 
-    /** So that it learns of its election when that happens, and not with its next keep-alive, which tells too. */
+    /** So that it learns of its election when that happens, and not with its next keep-alive, which reports it too. */
     private void watchScope() {
         Watch watch = scope.watch(message -> {
             message.getState().getRecordsList().forEach(record -> seen(record.getLeadership()));
@@ -100,7 +100,7 @@ public final class LeadershipHandle implements AutoCloseable {
     /** @throws RegistryException LEASE_EXPIRED if it does not lead, or not for certain */
     public long fencingToken() {
         if (!isLeader()) {
-            throw lostError("scope " + scope.scope() + " is not led from here");
+            throw lostError("scope " + scope.scope() + " is not led by this candidate");
         }
         return elected.join();
     }

@@ -51,8 +51,8 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
     }
 
     /**
-     * The records of all pages at once; whoever wants them as they come asks for {@link #records}. Cancelling the future
-     * cancels the call under way.
+     * Fetches the records of all pages; use {@link #records} to process them as they arrive. Cancelling the future
+     * cancels the call in flight.
      */
     public <E extends Message> CompletableFuture<List<E>> recordsAsync(Class<E> type) {
         Gathering<E> gathering = new Gathering<>(type);
@@ -72,7 +72,7 @@ public final class Pages<Q extends Message, R extends Message> implements Iterab
     private static FieldDescriptor require(Descriptor message, String name) {
         FieldDescriptor field = message.findFieldByName(name);
         if (field == null) {
-            throw new IllegalArgumentException(message.getFullName() + " has no field " + name + ": not a list verb");
+            throw new IllegalArgumentException(message.getFullName() + " has no field " + name + ": not a list RPC");
         }
         return field;
     }

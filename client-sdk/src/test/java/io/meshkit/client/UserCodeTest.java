@@ -108,7 +108,7 @@ class UserCodeTest {
 
     /** The natural place to campaign again. */
     @Test
-    void whoLosesALeadership_campaignsAgainWhereHeIsTold() throws Exception {
+    void lostLeadership_campaignsAgainFromTheListener() throws Exception {
         BlockingQueue<String> told = new LinkedBlockingQueue<>();
         node.on(
                 LeadershipServiceGrpc.getCampaignMethod(),
@@ -120,7 +120,7 @@ class UserCodeTest {
         node.on(LeaseServiceGrpc.getKeepAliveMethod(), UserCodeTest::ended);
         campaign(told, 3);
         for (int i = 0; i < 3; i++) {
-            assertThat(told.poll(30, TimeUnit.SECONDS)).contains("has ended");
+            assertThat(told.poll(30, TimeUnit.SECONDS)).contains("has expired or was revoked");
         }
         assertThat(client.peers().get("a").getId()).isEqualTo("a");
     }
@@ -145,7 +145,7 @@ class UserCodeTest {
     }
 
     @Test
-    void listenerThatThrows_isToldTheRest() throws Exception {
+    void listenerThatThrows_receivesTheRest() throws Exception {
         BlockingQueue<WatchResponse> seen = new LinkedBlockingQueue<>();
         feed.put("a", "gateway");
         client.watch(WatchPeersRequest.getDefaultInstance(), message -> {

@@ -19,7 +19,7 @@ import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequest;
 import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /**
- * A PKCS #10 request whose signature holds: whoever made it has the private key. Of what it says only the key counts.
+ * A PKCS #10 request whose signature is valid: its author has the private key. Of what it says only the key counts.
  *
  * @param publicKey EC on P-256 or P-384, or RSA of 2048–4096 bits
  */
@@ -82,7 +82,8 @@ public record SigningRequest(PublicKey publicKey) {
             }
         }
         throw new GeneralSecurityException(
-                "a key of kind " + key.getAlgorithm() + (bits == 0 ? "" : " with " + bits + " bits") + " is not taken");
+                "a key of kind " + key.getAlgorithm() + (bits == 0 ? "" : " with " + bits + " bits")
+                        + " is not supported");
     }
 
     /** SHA-256 of the key as SubjectPublicKeyInfo in DER. */

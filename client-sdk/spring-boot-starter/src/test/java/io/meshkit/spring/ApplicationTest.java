@@ -105,7 +105,7 @@ class ApplicationTest {
     }
 
     @Test
-    void health_tellsWhetherCallsGoThrough() throws Exception {
+    void health_reportsWhetherCallsGoThrough() throws Exception {
         try (ConfigurableApplicationContext context = run("--meshkit.registration.id=orders-1")) {
             ServiceRegistration registration =
                     context.getBean(MeshKitRegistration.class).current().orElseThrow();
@@ -137,7 +137,7 @@ class ApplicationTest {
     void missingSetting_isExplainedInPlaceOfAStackTrace(String argument) {
         Explained.last = null;
         assertThatThrownBy(() -> start(argument)).isNotNull();
-        assertThat(Explained.last.getDescription()).contains("Which registry?");
+        assertThat(Explained.last.getDescription()).contains("No property gives the address");
         assertThat(Explained.last.getAction()).contains("Set meshkit.context to the client.yaml");
     }
 

@@ -128,13 +128,13 @@ final class ServerProcess implements AutoCloseable {
             answer = answers.poll(ANSWER_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("interrupted while the test registry was at work", e);
+            throw new IllegalStateException("interrupted while waiting for the test registry", e);
         }
         if (answer == null) {
             throw failed("has not answered for " + ANSWER_SECONDS + " s", null);
         }
         if (!answer.equals(wanted)) {
-            // Whoever asks again is to be told the same.
+            // A later caller must get the same answer.
             if (answer.equals(ENDED)) {
                 answers.offer(ENDED);
             }
@@ -170,7 +170,7 @@ final class ServerProcess implements AutoCloseable {
             if (answer == null) {
                 process.destroyForcibly();
             } else {
-                // Also whoever asks after this.
+                // This also holds for later callers.
                 answers.offer(ENDED);
             }
         } catch (InterruptedException e) {

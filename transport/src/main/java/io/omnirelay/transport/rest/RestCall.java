@@ -132,7 +132,7 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
             }
         } else if (!cancelled) {
             cancelled = true;
-            context.cancel(new CancellationException("The caller has gone"));
+            context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
             run(() -> listener().onCancel());
         }
     }
@@ -243,8 +243,8 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
                 context.run(task);
             } catch (RuntimeException | Error e) {
                 if (cancelled) {
-                    // A service that goes on after its caller has gone is told so by an exception.
-                    LOG.debug("{} failed after its end", getMethodDescriptor().getFullMethodName(), e);
+                    // A service that goes on after its caller has gone gets an exception.
+                    LOG.debug("{} failed after the call was cancelled", getMethodDescriptor().getFullMethodName(), e);
                 } else {
                     LOG.error("{} failed unexpectedly", getMethodDescriptor().getFullMethodName(), e);
                 }

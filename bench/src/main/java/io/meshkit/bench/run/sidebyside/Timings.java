@@ -43,7 +43,7 @@ final class Timings {
         return ms(nanos);
     }
 
-    /** Who leads while writes are acknowledged: what a client knows of it may be older than an election. */
+    /** The leader while writes are acknowledged: what a client knows of it may be older than an election. */
     private String leader(Driver driver) throws IOException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_S);
         String leader = "";
@@ -51,7 +51,8 @@ final class Timings {
             requireServing(Attempts.putNanos(driver, stamps, System.nanoTime(), WITHIN_S));
             leader = driver.leader();
             if (leader.isEmpty() && System.nanoTime() > end) {
-                throw new IOException("writes are acknowledged, and after " + WITHIN_S + " s nobody knows who leads");
+                throw new IOException("writes are acknowledged, and after " + WITHIN_S
+                        + " s the leader is still unknown");
             }
         }
         return leader;

@@ -74,7 +74,7 @@ public final class FanOut {
         try {
             open(watchers, false, channels, reading, message -> {
                 if (measured.open && message.stampNanos() != 0) {
-                    // Told before it was acknowledged: no lag.
+                    // Delivered before it was acknowledged: no lag.
                     lags.recordValue(Math.clamp(writer.nanosSinceAcknowledged(message.revision()), 1, LONGEST_NANOS));
                     delays.recordValue(Math.clamp(System.nanoTime() - message.stampNanos(), 1, LONGEST_NANOS));
                 }
@@ -147,7 +147,7 @@ public final class FanOut {
         }
     }
 
-    /** What piles up while everything is cold is not the measurement's: it begins when all have been told of it. */
+    /** What piles up while everything is cold is not the measurement's: it begins when all have received it. */
     private void warmUp(Changes load, Duration warmup, List<LightWatch> reading) throws InterruptedException {
         ChangeWriter writer = writer(load);
         try (writer) {
@@ -156,7 +156,7 @@ public final class FanOut {
         }
         await(
                 reading,
-                "to be told of the warm-up",
+                "to receive the warm-up changes",
                 watch -> watch.sequence().last() >= writer.newest(watch.namespace()));
     }
 
@@ -202,18 +202,18 @@ public final class FanOut {
                     throw new IllegalStateException("a watch has ended: " + ended);
                 }
                 if (System.nanoTime() - began > STEP_LIMIT_NANOS) {
-                    throw new IllegalStateException("waited in vain for a watch " + what);
+                    throw new IllegalStateException("timed out waiting for a watch " + what);
                 }
                 Thread.sleep(5);
             }
         }
     }
 
-    /** Whoever does not get there in time is found wrong by its sequence. */
+    /** A watcher that does not catch up in time is found wrong by its sequence. */
     private static void awaitQuietly(List<LightWatch> watches, Map<String, List<Long>> journal)
             throws InterruptedException {
         try {
-            await(watches, "to be told of everything", watch -> {
+            await(watches, "to receive all changes", watch -> {
                 List<Long> revisions = journal.getOrDefault(watch.namespace(), List.of());
                 return revisions.isEmpty() || watch.sequence().last() >= revisions.getLast();
             });

@@ -22,7 +22,7 @@ final class ShardSlot {
     int turn;
 
     long sinceNanos;
-    private boolean slowTold;
+    private boolean slowReported;
     /** As the registry has it, if this worker shall own it. */
     @Nullable
     Shard wanted;
@@ -58,10 +58,10 @@ final class ShardSlot {
     enum Phase {
         FREE(""),
         CLAIMING(""),
-        STARTING("beginning"),
+        STARTING("starting"),
         SERVING(""),
-        STOPPING("letting go"),
-        DRAINING("letting go"),
+        STOPPING("releasing it"),
+        DRAINING("releasing it"),
         LOSING("stopping"),
         STOPPED(""),
         RELEASING("");
@@ -94,7 +94,7 @@ final class ShardSlot {
         phase = next;
         turn++;
         sinceNanos = nowNanos;
-        slowTold = false;
+        slowReported = false;
     }
 
     void hold(long underLease, long underEpoch) {
@@ -107,18 +107,18 @@ final class ShardSlot {
     }
 
     /** Once, if the handler takes long. */
-    void tellIfSlow(long nowNanos) {
-        if (!phase.handling().isEmpty() && !slowTold && nowNanos - sinceNanos > SLOW_NANOS) {
-            slowTold = true;
+    void reportIfSlow(long nowNanos) {
+        if (!phase.handling().isEmpty() && !slowReported && nowNanos - sinceNanos > SLOW_NANOS) {
+            slowReported = true;
             LOG.warn(
-                    "{}: its handler is {} since {} s; nobody else can have the shard meanwhile",
+                    "{}: its handler has been {} for {} s; no other worker can take the shard meanwhile",
                     shard,
                     phase.handling(),
                     TimeUnit.NANOSECONDS.toSeconds(nowNanos - sinceNanos));
         }
     }
 
-    /** The record is older than what this worker has done or was told since. */
+    /** The record is older than what this worker has done or received since. */
     boolean isOutdated(Shard record) {
         return record.getOwnerEpoch() <= releasedEpoch || record.equals(refusedBy);
     }

@@ -51,7 +51,7 @@ public final class ShardSlots {
 
     /**
      * @param held         shows others what is owned
-     * @param refused      is told the lease with which a call was refused, and why
+     * @param refused      receives the lease with which a call was refused, and why
      * @param idle         is run, as a step, when no handler works on any shard any more
      */
     public ShardSlots(
@@ -105,8 +105,8 @@ public final class ShardSlots {
         claiming = false;
     }
 
-    /** Lets go of all. */
-    public void letGoOfAll() {
+    /** Releases all shards. */
+    public void releaseAll() {
         claiming = false;
         keeping = false;
         settleAll();
@@ -155,7 +155,7 @@ public final class ShardSlots {
         return busy;
     }
 
-    /** Since a shard came, went, or got on; none, while a handler is letting go. */
+    /** Since a shard came, went, or got on; none, while a handler is releasing one. */
     public long quietNanos() {
         boolean handingOver =
                 slots.values().stream().anyMatch(slot -> slot.phase == Phase.STOPPING || slot.phase == Phase.DRAINING);
@@ -166,7 +166,7 @@ public final class ShardSlots {
     public void look() {
         long now = context.nanoTime();
         for (ShardSlot slot : slots.values()) {
-            slot.tellIfSlow(now);
+            slot.reportIfSlow(now);
             confirm(slot);
         }
     }
@@ -208,7 +208,10 @@ public final class ShardSlots {
         settleAll();
     }
 
-    /** The registry has this worker as the holder of a shard that it has let go: that is given back once no handler works on it. */
+    /**
+     * The registry has this worker as the holder of a shard that it has released: that is given back once no handler
+     * works on it.
+     */
     void heldStill(Shard record) {
         ShardSlot slot = slots.computeIfAbsent(record.getShardId(), id -> new ShardSlot(id, context.nanoTime()));
         slot.stray = record.getHolder();
@@ -237,7 +240,7 @@ public final class ShardSlots {
                 }
             }
             case STOPPED -> release(slot);
-            // Whatever is under way settles the slot when it ends.
+            // Whatever is in progress settles the slot when it ends.
             case CLAIMING, STARTING, STOPPING, LOSING, RELEASING -> {}
         }
     }
@@ -330,7 +333,8 @@ public final class ShardSlots {
             } else {
                 long pauseNanos = slot.failed(context.nanoTime());
                 steps.later(() -> settle(slot), pauseNanos);
-                LOG.warn("{}: its handler has not begun; it is given back, and taken again later", shard, thrown);
+                LOG.warn("{}: its handler failed to start; releasing the shard, will claim it again"
+                        + " later", shard, thrown);
                 stopped(slot, shard, false);
             }
             settle(slot);
@@ -353,7 +357,7 @@ public final class ShardSlots {
                     if (thrown == null) {
                         stopped(slot, shard, false);
                     } else {
-                        LOG.warn("{}: its handler has failed to let it go, and is called again", shard, thrown);
+                        LOG.warn("{}: its handler failed to release the shard; will retry", shard, thrown);
                         enter(slot, Phase.DRAINING);
                         int turn = slot.turn;
                         steps.later(
@@ -374,7 +378,7 @@ public final class ShardSlots {
         enter(slot, Phase.LOSING);
         handler.lost(shard, thrown -> {
             if (thrown != null) {
-                LOG.warn("{}: its handler has thrown when the shard was lost", shard, thrown);
+                LOG.warn("{}: its handler threw an exception when the shard was lost", shard, thrown);
             }
             stopped(slot, shard, true);
             settle(slot);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class WorkerLease {
     private static final Logger LOG = LoggerFactory.getLogger(ShardSlots.LOGGER);
-    private static final long TOLD_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long REPORT_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private static final int FIRST_ASKED = 9;
 
@@ -47,7 +47,7 @@ public final class WorkerLease {
     private boolean closed;
     private boolean denied;
     private int failures;
-    private long toldNanos;
+    private long reportedNanos;
 
     /** What becomes of the lease, as steps. */
     public interface Events {
@@ -57,7 +57,7 @@ public final class WorkerLease {
         /** It may not, for now. */
         void suspended(String reason);
 
-        /** It has nothing any more. Whoever is told says when to {@link #register}. */
+        /** It has nothing any more. The listener decides when to {@link #register}. */
         void ended();
 
         /** The registry will never take it. */
@@ -79,7 +79,7 @@ public final class WorkerLease {
         this.ttl = ttl;
         this.oncePeerIsRegistered = oncePeerIsRegistered;
         this.events = events;
-        this.toldNanos = context.nanoTime() - TOLD_EVERY_NANOS;
+        this.reportedNanos = context.nanoTime() - REPORT_EVERY_NANOS;
     }
 
     /** Makes the worker, as soon as that can be. */
@@ -118,12 +118,12 @@ public final class WorkerLease {
             return;
         }
         long now = context.nanoTime();
-        if (now - toldNanos >= TOLD_EVERY_NANOS) {
-            toldNanos = now;
+        if (now - reportedNanos >= REPORT_EVERY_NANOS) {
+            reportedNanos = now;
             if (refusal.code() == ErrorCode.ALREADY_EXISTS) {
                 LOG.warn(
-                        "{}: another process has this node id, or an earlier one was not closed. This one gets its shards when"
-                                + " the lease of that one has ended: {}",
+                        "{}: another process has this node id, or an earlier one was not closed. This process gets its"
+                                + " shards when the other's lease has expired: {}",
                         this,
                         refusal.getMessage());
             } else {
@@ -218,8 +218,8 @@ public final class WorkerLease {
         // Another process is the worker now, or none.
         if (why.code() == ErrorCode.LEASE_EXPIRED || why.code() == ErrorCode.NOT_FOUND) {
             end();
-        } else if (context.nanoTime() - toldNanos >= TOLD_EVERY_NANOS) {
-            toldNanos = context.nanoTime();
+        } else if (context.nanoTime() - reportedNanos >= REPORT_EVERY_NANOS) {
+            reportedNanos = context.nanoTime();
             LOG.warn("{}: the registry refuses claims or releases", this, why);
         }
     }
@@ -229,7 +229,7 @@ public final class WorkerLease {
         stopKeeping();
         id = 0;
         if (acting) {
-            events.suspended("the registry has ended its lease");
+            events.suspended("its lease has expired or was revoked");
         }
         events.ended();
     }
@@ -256,7 +256,7 @@ public final class WorkerLease {
         var unused = removal(lease, within)
                 .whenComplete((answer, failure) -> steps.execute(() -> {
                     if (failure != null) {
-                        LOG.debug("{} was not removed: its lease will end", this, failure);
+                        LOG.debug("failed to remove {}; its lease will expire", this, failure);
                     }
                     then.run();
                 }));

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Makes one QUIC connection: name, UDP socket, handshake, each of them bounded by the connect timeout.
  *
- * <p>The socket is connected, so that the kernel tells of a closed port at once; every connection has its own.
+ * <p>The socket is connected, so that the kernel reports a closed port at once; every connection has its own.
  * The addresses of a name are tried one after the other.
  */
 final class Connector {
@@ -220,7 +220,7 @@ final class Connector {
             fail(
                     answered
                             ? new Http3ConnectException(
-                                    Kind.TIMEOUT, "the handshake did not end within " + limitMs + " ms", null)
+                                    Kind.TIMEOUT, "the handshake did not complete within " + limitMs + " ms", null)
                             : new Http3ConnectException(Kind.NO_ANSWER, "no answer within " + limitMs + " ms", null));
         }
 

@@ -170,7 +170,7 @@ final class BridgeCall<Q, R> extends ServerCall<Q, R> {
         } else if (!cancelled) {
             cancelled = true;
             closed.set(true);
-            context.cancel(new CancellationException("The caller has gone"));
+            context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
             run(() -> listener().onCancel());
         }
     }
@@ -244,7 +244,7 @@ final class BridgeCall<Q, R> extends ServerCall<Q, R> {
         }
         stream.later(() -> stream.writeMessage(frame, () -> {
             pendingBytes.addAndGet(-frame.length);
-            tellReady();
+            notifyReady();
         }));
     }
 
@@ -305,10 +305,10 @@ final class BridgeCall<Q, R> extends ServerCall<Q, R> {
         if (!stream.isWritable()) {
             unready.set(true);
         }
-        tellReady();
+        notifyReady();
     }
 
-    private void tellReady() {
+    private void notifyReady() {
         if (isReady() && unready.getAndSet(false)) {
             if (isReady()) {
                 run(() -> listener().onReady());
