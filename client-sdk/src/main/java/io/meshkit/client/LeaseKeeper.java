@@ -218,8 +218,12 @@ final class LeaseKeeper {
             }
         }
         if (over) {
-            lost(kept, "lease " + kept.id + (ended ? " has expired or was"
-                    + " revoked" : " has lost its grant in a forced failover"));
+            lost(
+                    kept,
+                    "lease " + kept.id
+                            + (ended
+                                    ? " has expired or was" + " revoked"
+                                    : " has lost its grant in a forced failover"));
         } else {
             kept.callbacks.execute(() -> kept.listener.kept(status));
         }

@@ -242,8 +242,9 @@ public final class ServiceRegistration implements AutoCloseable {
             Peer held = client.peers().get(peer.getId());
             if (held.hasLease() && isLater(held.getLease(), own)) {
                 if (become(State.REPLACED, null)) {
-                    LOG.warn("another process has registered as peer {}; this process is no longer"
-                            + " registered", held.getId());
+                    LOG.warn(
+                            "another process has registered as peer {}; this process is no longer" + " registered",
+                            held.getId());
                     listener.replaced(held);
                 }
                 return;

@@ -81,9 +81,8 @@ public record SigningRequest(PublicKey publicKey) {
                 return;
             }
         }
-        throw new GeneralSecurityException(
-                "a key of kind " + key.getAlgorithm() + (bits == 0 ? "" : " with " + bits + " bits")
-                        + " is not supported");
+        throw new GeneralSecurityException("a key of kind " + key.getAlgorithm()
+                + (bits == 0 ? "" : " with " + bits + " bits") + " is not supported");
     }
 
     /** SHA-256 of the key as SubjectPublicKeyInfo in DER. */

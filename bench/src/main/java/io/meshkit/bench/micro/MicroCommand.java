@@ -52,8 +52,10 @@ public final class MicroCommand implements Callable<Integer> {
                     "Measurements per JVM, after the same number of warm-up iterations. Default: ${DEFAULT-VALUE}.")
     int iterations = 5;
 
-    @Option(names = "--seconds", paramLabel = "N", description =
-            "Duration of one measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--seconds",
+            paramLabel = "N",
+            description = "Duration of one measurement. Default: ${DEFAULT-VALUE}.")
     int seconds = 2;
 
     @Option(names = "--out", paramLabel = "DIR", description = "Where micro.json goes. Default: ${DEFAULT-VALUE}.")

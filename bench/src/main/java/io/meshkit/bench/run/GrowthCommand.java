@@ -86,8 +86,10 @@ public final class GrowthCommand implements Callable<Integer> {
                     + " otherwise. Default: none.")
     List<Integer> watchers = List.of();
 
-    @Option(names = "--node", paramLabel = "ID", description =
-            "Node to watch. Default: the first node in the context file.")
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Node to watch. Default: the first node in the context file.")
     @Nullable
     String node;
 

@@ -12,8 +12,10 @@ final class MeasurementOptions {
     @Nullable
     CommandSpec spec;
 
-    @Option(names = "--duration", paramLabel = "TIME", description =
-            "Duration of one measurement. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--duration",
+            paramLabel = "TIME",
+            description = "Duration of one measurement. Default: ${DEFAULT-VALUE}.")
     String duration;
 
     @Option(

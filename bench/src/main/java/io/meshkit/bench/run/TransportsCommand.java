@@ -49,8 +49,10 @@ public final class TransportsCommand implements Callable<Integer> {
     @Mixin
     final QuorumOption.WithToken quorum = new QuorumOption.WithToken();
 
-    @Option(names = "--node", paramLabel = "ID", description =
-            "Node to call. Default: the first node in the context file.")
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Node to call. Default: the first node in the context file.")
     @Nullable
     String node;
 

@@ -49,8 +49,10 @@ public final class WatchCommand implements Callable<Integer> {
     @Mixin
     final QuorumOption.WithToken quorum = new QuorumOption.WithToken();
 
-    @Option(names = "--node", paramLabel = "ID", description =
-            "Node to watch. Default: the first node in the context file.")
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Node to watch. Default: the first node in the context file.")
     @Nullable
     String node;
 

@@ -33,8 +33,10 @@ public final class XdsCommand implements Callable<Integer> {
     @Mixin
     final QuorumOption.WithToken quorum = new QuorumOption.WithToken();
 
-    @Option(names = "--node", paramLabel = "ID", description =
-            "Node to call. Default: the first node in the context file.")
+    @Option(
+            names = "--node",
+            paramLabel = "ID",
+            description = "Node to call. Default: the first node in the context file.")
     @Nullable
     String node;
 

@@ -49,8 +49,9 @@ final class SegmentedWrites extends ChannelOutboundHandlerAdapter implements Seg
         ctx.write(message, promise.unvoid()).addListener(written -> {
             if (works && !written.isSuccess() && ctx.channel().isOpen()) {
                 works = false;
-                LOG.info("a segmented UDP write failed; HTTP/3 sends its packets one by one from now on:"
-                        + " {}", String.valueOf(written.cause()));
+                LOG.info(
+                        "a segmented UDP write failed; HTTP/3 sends its packets one by one from now on:" + " {}",
+                        String.valueOf(written.cause()));
             }
         });
     }

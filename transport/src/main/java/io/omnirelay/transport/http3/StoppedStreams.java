@@ -61,8 +61,10 @@ final class StoppedStreams {
             method.setAccessible(true);
             return method;
         } catch (ReflectiveOperationException | RuntimeException e) {
-            LOG.warn("This Netty version does not report STOP_SENDING; cancelled HTTP/3 requests run to their"
-                    + " deadline", e);
+            LOG.warn(
+                    "This Netty version does not report STOP_SENDING; cancelled HTTP/3 requests run to their"
+                            + " deadline",
+                    e);
             return null;
         }
     }

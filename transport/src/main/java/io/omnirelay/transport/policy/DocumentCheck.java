@@ -98,8 +98,9 @@ final class DocumentCheck {
                     "widens-default",
                     category.name(),
                     "the defaults do not allow " + String.join(", ", more),
-                    category.exceptions() ? "ask for an exception with an approver and an expiry"
-                            + " time" : "leave it out");
+                    category.exceptions()
+                            ? "ask for an exception with an approver and an expiry" + " time"
+                            : "leave it out");
         }
     }
 
@@ -168,8 +169,9 @@ final class DocumentCheck {
             error(
                     "exception-incomplete",
                     subject,
-                    written.expires().isBlank() ? "expires is missing" : "expires is not a valid"
-                            + " time: " + written.expires(),
+                    written.expires().isBlank()
+                            ? "expires is missing"
+                            : "expires is not a valid" + " time: " + written.expires(),
                     "RFC 3339, for example 2027-01-31T00:00:00Z");
             return Optional.empty();
         }

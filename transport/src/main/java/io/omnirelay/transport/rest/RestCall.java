@@ -244,7 +244,10 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
             } catch (RuntimeException | Error e) {
                 if (cancelled) {
                     // A service that goes on after its caller has gone gets an exception.
-                    LOG.debug("{} failed after the call was cancelled", getMethodDescriptor().getFullMethodName(), e);
+                    LOG.debug(
+                            "{} failed after the call was cancelled",
+                            getMethodDescriptor().getFullMethodName(),
+                            e);
                 } else {
                     LOG.error("{} failed unexpectedly", getMethodDescriptor().getFullMethodName(), e);
                 }

@@ -156,8 +156,10 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
                 listener.onComplete();
             }
         } catch (RuntimeException e) {
-            LOG.error("{} failed in its completion or cancellation"
-                    + " callback", getMethodDescriptor().getFullMethodName(), e);
+            LOG.error(
+                    "{} failed in its completion or cancellation" + " callback",
+                    getMethodDescriptor().getFullMethodName(),
+                    e);
         }
     }
 

@@ -40,9 +40,8 @@ public final class ClientTlsFailures {
 
     private static final Explanation NO_TLS =
             new Explanation("The server does not speak TLS on this port", "Check the port of the endpoint");
-    private static final Explanation TLS_VERSION =
-            new Explanation("The other side does not support TLS 1.3",
-                    "Only TLS 1.3 is supported; check the port of the endpoint");
+    private static final Explanation TLS_VERSION = new Explanation(
+            "The other side does not support TLS 1.3", "Only TLS 1.3 is supported; check the port of the endpoint");
 
     /** Null if the failure is none of TLS, or says nothing. */
     public static @Nullable Explanation explain(@Nullable Throwable failure) {

@@ -143,8 +143,7 @@ public final class SideBySide {
             for (Map.Entry<Contenders, Contender> system :
                     new TreeMap<>(systems).reversed().entrySet()) {
                 progress.say(
-                        "%s: restarting for %d puts per second",
-                        system.getKey().label(), rate);
+                        "%s: restarting for %d puts per second", system.getKey().label(), rate);
                 system.getValue().stop();
                 system.getValue().start();
                 new Timings(dataset).awaitServing(system.getValue());

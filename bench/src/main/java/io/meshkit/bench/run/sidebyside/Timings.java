@@ -51,8 +51,8 @@ final class Timings {
             requireServing(Attempts.putNanos(driver, stamps, System.nanoTime(), WITHIN_S));
             leader = driver.leader();
             if (leader.isEmpty() && System.nanoTime() > end) {
-                throw new IOException("writes are acknowledged, and after " + WITHIN_S
-                        + " s the leader is still unknown");
+                throw new IOException(
+                        "writes are acknowledged, and after " + WITHIN_S + " s the leader is still unknown");
             }
         }
         return leader;

@@ -29,10 +29,9 @@ public final class WatchTable {
         }
         lines.addAll(effects(samples));
         lines.add("");
-        lines.add(
-                "Medians over the rounds. events/s: deliveries; delays from the sending of a change to its arrival,"
-                        + " lag: from its acknowledgement. wrong: watchers whose sequence is not the journal's. node,"
-                        + " client, others: cores.");
+        lines.add("Medians over the rounds. events/s: deliveries; delays from the sending of a change to its arrival,"
+                + " lag: from its acknowledgement. wrong: watchers whose sequence is not the journal's. node,"
+                + " client, others: cores.");
         return String.join("\n", lines) + "\n";
     }
 

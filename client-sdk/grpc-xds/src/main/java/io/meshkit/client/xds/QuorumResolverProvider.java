@@ -86,8 +86,8 @@ public final class QuorumResolverProvider extends NameResolverProvider {
                 List<EquivalentAddressGroup> found =
                         nodes.stream().flatMap(Nodes::lookUp).toList();
                 if (found.isEmpty()) {
-                    told.onError(Status.UNAVAILABLE.withDescription(
-                            "cannot resolve the host name of any node: " + nodes));
+                    told.onError(
+                            Status.UNAVAILABLE.withDescription("cannot resolve the host name of any node: " + nodes));
                 } else {
                     told.onResult(ResolutionResult.newBuilder()
                             .setAddressesOrError(StatusOr.fromValue(found))

@@ -69,9 +69,8 @@ public final class MicrometerObserver implements ClientObserver {
                 .strongReference(true)
                 .register(registry);
         this.shardsLost = counter("shards.lost", "Shards that were lost with their lease", Tags.empty());
-        this.leasesLost =
-                counter("leases.lost",
-                        "Leases that expired, or may have expired, while they were kept alive", Tags.empty());
+        this.leasesLost = counter(
+                "leases.lost", "Leases that expired, or may have expired, while they were kept alive", Tags.empty());
     }
 
     private Counter counter(String name, String description, Tags own) {

@@ -122,8 +122,8 @@ public final class Failures {
             return detail;
         }
         return detail.toBuilder()
-                .setMessage("no answer in time; previous error: "
-                        + earlier.detail().getMessage())
+                .setMessage(
+                        "no answer in time; previous error: " + earlier.detail().getMessage())
                 .setHint(earlier.detail().getHint())
                 .build();
     }

@@ -333,8 +333,10 @@ public final class ShardSlots {
             } else {
                 long pauseNanos = slot.failed(context.nanoTime());
                 steps.later(() -> settle(slot), pauseNanos);
-                LOG.warn("{}: its handler failed to start; releasing the shard, will claim it again"
-                        + " later", shard, thrown);
+                LOG.warn(
+                        "{}: its handler failed to start; releasing the shard, will claim it again" + " later",
+                        shard,
+                        thrown);
                 stopped(slot, shard, false);
             }
             settle(slot);

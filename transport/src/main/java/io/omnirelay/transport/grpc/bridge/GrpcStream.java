@@ -173,8 +173,9 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
             refuse(HttpResponseStatus.OK, e.getStatus());
         } catch (RejectedExecutionException e) {
             call = null;
-            refuse(HttpResponseStatus.OK, Status.UNAVAILABLE.withDescription(
-                    "The server is not accepting more requests"));
+            refuse(
+                    HttpResponseStatus.OK,
+                    Status.UNAVAILABLE.withDescription("The server is not accepting more requests"));
         }
     }
 
