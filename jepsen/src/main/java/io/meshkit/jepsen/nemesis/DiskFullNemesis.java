@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.SmallDisk;
 import io.meshkit.jepsen.os.Capability;
@@ -77,12 +79,7 @@ final class DiskFullNemesis implements Nemesis {
     }
 
     private static void awaitShown(Node node, long from) throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        while (node.isRunning()
-                && lines(node, from) == 0
-                && System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(SHOWN_LIMIT_MS)) {
-            Thread.sleep(PAUSE_MS);
-        }
+        Poller.await(SHOWN_LIMIT_MS, PAUSE_MS, () -> !node.isRunning() || lines(node, from) != 0);
     }
 
     /** Counts messages about a full device after that position of its log. */

@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.SmallDisk;
@@ -72,14 +74,9 @@ final class DiskLowNemesis implements Nemesis {
     }
 
     private static boolean await(Cluster cluster, Node node, boolean low) throws InterruptedException {
-        long start = System.nanoTime();
-        while (System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(LIMIT_MS)) {
-            GetQuorumStatusResponse status = cluster.ask().get(node.id());
-            if (status != null && status.getDiskLow() == low) {
-                return true;
-            }
-            Thread.sleep(PAUSE_MS);
-        }
-        return false;
+        return Poller.await(LIMIT_MS, PAUSE_MS, () -> {
+GetQuorumStatusResponse status = cluster.ask().get(node.id());
+return status != null && status.getDiskLow() == low;
+});
     }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
@@ -23,16 +25,10 @@ final class Handover {
 
     /** @return whether one of these members leads, by itself or after a transfer */
     static boolean toAnyOf(Cluster cluster, List<Node> members) throws InterruptedException {
-        long start = System.nanoTime();
-        while (System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(LIMIT_MS)) {
-            String leader = cluster.leader();
-            if (members.stream().anyMatch(member -> member.id().equals(leader))
-                    || (!leader.isEmpty() && to(cluster, members.getFirst()))) {
-                return true;
-            }
-            Thread.sleep(PAUSE_MS);
-        }
-        return false;
+        return Poller.await(LIMIT_MS, PAUSE_MS, () -> {
+String leader = cluster.leader();
+return members.stream().anyMatch(member -> member.id().equals(leader)) || (!leader.isEmpty() && to(cluster, members.getFirst()));
+});
     }
 
     /** @return whether that member leads; false also if there is no leader to ask */

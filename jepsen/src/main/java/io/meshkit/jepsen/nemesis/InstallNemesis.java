@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
@@ -58,10 +60,6 @@ record InstallNemesis() implements Nemesis {
     }
 
     /** Checked repeatedly. */
-    @FunctionalInterface
-    private interface Condition {
-        boolean holds() throws IOException;
-    }
 
     @Override
     public String name() {
@@ -194,16 +192,9 @@ record InstallNemesis() implements Nemesis {
         }
     }
 
-    private static boolean await(long limitMs, Condition condition) throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        while (!condition.holds()) {
-            if (System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(limitMs)) {
-                return false;
-            }
-            Thread.sleep(PAUSE_MS);
-        }
-        return true;
-    }
+    private static boolean await(long limitMs, Poller.Condition<IOException> condition) throws IOException, InterruptedException {
+return Poller.await(limitMs, PAUSE_MS, condition);
+}
 
     /** Both are needed: one alone does not show this fault. */
     private static SequencedMap<String, Long> evidence(boolean fetched, boolean anotherLeads) {

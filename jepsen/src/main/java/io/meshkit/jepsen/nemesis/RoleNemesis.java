@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
+import io.meshkit.process.Poller;
+
 import com.google.gson.JsonObject;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
@@ -116,13 +118,9 @@ record RoleNemesis(Kind kind, boolean ofLeader) implements Nemesis {
 
     /** Returns when another member says that it leads, or at the limit; the clients' failures then show the rest. */
     private static void awaitOtherLeader(Cluster cluster, String former) throws InterruptedException {
-        long startNanos = System.nanoTime();
-        while (System.nanoTime() - startNanos < READY_LIMIT.toNanos()) {
-            if (cluster.ids().stream().anyMatch(id -> !id.equals(former) && leads(cluster, id))) {
-                return;
-            }
-            Thread.sleep(ASK_PAUSE_MS);
-        }
+        if (Poller.await(READY_LIMIT.toMillis(), ASK_PAUSE_MS, () -> cluster.ids().stream().anyMatch(id -> !id.equals(former) && leads(cluster, id)))) {
+return;
+}
     }
 
     private static boolean leads(Cluster cluster, String id) {

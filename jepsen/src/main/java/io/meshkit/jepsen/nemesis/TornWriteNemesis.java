@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.TearingDisk;
 import io.meshkit.jepsen.disk.TearingDisk.Torn;
@@ -47,11 +49,7 @@ record TornWriteNemesis() implements Nemesis {
         SequencedMap<Node, TearingDisk> victims = victims(arena);
         victims.keySet().forEach(Node::expectEnd);
         victims.values().forEach(TearingDisk::failSoon);
-        long start = System.nanoTime();
-        while (victims.values().stream().noneMatch(TearingDisk::isFailing)
-                && System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(WRITE_LIMIT_MS)) {
-            Thread.sleep(1);
-        }
+        Poller.await(WRITE_LIMIT_MS, 1, () -> victims.values().stream().anyMatch(TearingDisk::isFailing));
         victims.keySet().forEach(Node::beginKill); // So that they do nothing more when they notice.
         victims.values().forEach(TearingDisk::fail);
         for (Node node : victims.keySet()) {

@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.nemesis;
 
+import io.meshkit.process.Poller;
+
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
@@ -138,19 +140,13 @@ record WorkerNemesis(Kind kind) implements Nemesis {
     }
 
     private static boolean awaitDrained(Arena arena, String peer) throws InterruptedException {
-        long start = System.nanoTime();
-        while (System.nanoTime() - start < CALL_WITHIN.toNanos()) {
-            try {
-                if (arena.cluster().operator().peers().get(peer).getAdminState()
-                        == PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
-                    return true;
-                }
-            } catch (RegistryException e) {
-                // It is asked again.
-            }
-            Thread.sleep(PAUSE_MS);
-        }
-        return false;
+        return Poller.await(CALL_WITHIN.toMillis(), PAUSE_MS, () -> {
+try {
+return arena.cluster().operator().peers().get(peer).getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINED;
+} catch (RegistryException e) {
+return false;
+}
+});
     }
 
     /** @return whether the peer has that state after it */

@@ -38,12 +38,12 @@ record LeaderKill(boolean ofSource, FailoverStep step) {
         Site source = operator.primary();
         Site target = operator.follower();
         Site hit = ofSource ? source : target;
-        Node leader = hit.cluster().node(Poller.until("a leader", hit.cluster()::leader, id -> !id.isEmpty()));
+        Node leader = hit.cluster().node(RegionAnswers.until("a leader", hit.cluster()::leader, id -> !id.isEmpty()));
         boolean last = step == FailoverStep.FAILOVER_STEP_DONE;
         CompletableFuture<Long> killedAtMs = new CompletableFuture<>();
         // The region that writes the step tells of it first.
         try (Watch watch = killAtStep(last ? target : source, leader, killedAtMs)) {
-            Poller.until("the watch of the failover", watch::resumeToken, token -> !token.isEmpty());
+            RegionAnswers.until("the watch of the failover", watch::resumeToken, token -> !token.isEmpty());
             if (step == FailoverStep.FAILOVER_STEP_WRITES_STOPPED) {
                 // Holds the failover in this step: the target cannot read the last change.
                 network.blockCalls(target.linksTo(source));
@@ -51,7 +51,7 @@ record LeaderKill(boolean ofSource, FailoverStep step) {
             if (!operator.begin(toString(), PAUSE_MAX)) {
                 return false;
             }
-            Poller.until("the step " + step, killedAtMs::isDone, done -> done);
+            RegionAnswers.until("the step " + step, killedAtMs::isDone, done -> done);
         } finally {
             network.heal();
         }

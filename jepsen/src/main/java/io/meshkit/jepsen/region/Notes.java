@@ -54,7 +54,7 @@ final class Notes {
         ListLostChangesRequest.Builder request = ListLostChangesRequest.newBuilder();
         ListLostChangesResponse page;
         do {
-            page = Poller.get(
+            page = RegionAnswers.get(
                     "the lost changes", () -> site.admin().replication().lostChanges(request.build()));
             for (AuditEntry entry : page.getEntriesList()) {
                 entries.add(json(entry));
@@ -73,7 +73,7 @@ final class Notes {
         ListConfigRequest request = ListConfigRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(Writers.KEYS))
                 .build();
-        ListConfigResponse page = Poller.get(
+        ListConfigResponse page = RegionAnswers.get(
                 "the records of " + site.name(),
                 () -> site.admin().call(ConfigServiceGrpc.getListConfigMethod(), request));
         JsonObject state = new JsonObject();

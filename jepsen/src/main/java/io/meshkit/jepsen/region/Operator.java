@@ -53,7 +53,7 @@ public final class Operator {
     void awaitFit() throws IOException, InterruptedException {
         PromoteRegionRequest.Builder dry = promotion();
         dry.getOptionsBuilder().setDryRun(true);
-        Poller.until(
+        RegionAnswers.until(
                 "the checks of a promotion",
                 () -> primary.admin().replication().promote(dry.build()).getChecksList(),
                 checks -> checks.stream().allMatch(PreflightCheck::getPassed));
@@ -63,7 +63,7 @@ public final class Operator {
     private Optional<Replication> send(Site site, PromoteRegionRequest request, String occasion)
             throws IOException, InterruptedException {
         notes.promote(follower, occasion);
-        return Poller.get("the outcome of a promotion", () -> {
+        return RegionAnswers.get("the outcome of a promotion", () -> {
             try {
                 return Optional.of(site.admin().replication().promote(request).getReplication());
             } catch (RegistryException e) {
@@ -88,7 +88,7 @@ public final class Operator {
 
     /** Waits until the failover that has begun is done or aborted. */
     Failover awaitEnd() throws IOException, InterruptedException {
-        Replication record = Poller.until(
+        Replication record = RegionAnswers.until(
                         "the end of the failover",
                         primary::state,
                         state -> state.getReplication().getFailover().hasEndedAt())
@@ -115,7 +115,7 @@ public final class Operator {
 
     /** After a forced failover: notes what the former primary lists as lost, and lets it follow. @return how much that is */
     long rejoin() throws IOException, InterruptedException {
-        Poller.until(
+        RegionAnswers.until(
                 follower.name() + " to be invalidated",
                 follower::state,
                 state -> state.getRole() == RegionRole.REGION_ROLE_INVALIDATED);
@@ -124,7 +124,7 @@ public final class Operator {
                 .setOptions(promotion().getOptions())
                 .setLostRecords(lost)
                 .build();
-        Poller.get(
+        RegionAnswers.get(
                 follower.name() + " to rejoin",
                 () -> follower.admin().replication().rejoin(request));
         return lost;
@@ -132,10 +132,10 @@ public final class Operator {
 
     /** Waits until the follower has what the primary has now. */
     void awaitFollower() throws IOException, InterruptedException {
-        long sequence = Poller.get("the primary's position", primary::state)
+        long sequence = RegionAnswers.get("the primary's position", primary::state)
                 .getPosition()
                 .getSequence();
-        Poller.until(
+        RegionAnswers.until(
                 follower.name() + " to reach sequence " + sequence,
                 follower::state,
                 state -> state.getRole() == RegionRole.REGION_ROLE_FOLLOWER

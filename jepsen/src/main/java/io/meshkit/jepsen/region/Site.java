@@ -35,7 +35,7 @@ public record Site(String name, Cluster cluster, MeshKitClient admin) {
     }
 
     void awaitReady() throws IOException, InterruptedException {
-        cluster.requireReady(Poller.LIMIT);
+        cluster.requireReady(RegionAnswers.LIMIT);
     }
 
     Region describe() {

@@ -83,7 +83,7 @@ public final class Sites implements AutoCloseable {
         Site first = all.getFirst();
         Site second = all.getLast();
         ReplicationApi primary = first.admin().replication();
-        Poller.get(
+        RegionAnswers.get(
                 "the start of the replication",
                 () -> primary.start(StartReplicationRequest.newBuilder()
                         .setRegion(first.describe())
@@ -101,7 +101,7 @@ public final class Sites implements AutoCloseable {
                         .setRegion(second.describe())
                         .build())
                 .getReplication();
-        Poller.get(
+        RegionAnswers.get(
                 "the second region to follow",
                 () -> second.admin()
                         .replication()

@@ -128,7 +128,7 @@ public final class Writers implements AutoCloseable {
     /** Waits until the one client has had so many more writes acknowledged. */
     public void awaitMore(long writes) throws IOException, InterruptedException {
         long before = acknowledged();
-        Poller.until(writes + " acknowledged writes", () -> acknowledged() - before, more -> more >= writes);
+        RegionAnswers.until(writes + " acknowledged writes", () -> acknowledged() - before, more -> more >= writes);
     }
 
     /** Waits for the writes that are under way. */

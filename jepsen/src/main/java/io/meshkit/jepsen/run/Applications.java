@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.run;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.jepsen.application.Application;
 import io.meshkit.jepsen.application.Lines;
 import io.meshkit.jepsen.checker.Judgement;
@@ -83,15 +85,12 @@ final class Applications implements AutoCloseable {
     }
 
     private void awaitReady(String name, Process process) throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        while (!printed(name).contains(Lines.READY)) {
-            boolean hasTime = System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(START_LIMIT_MS);
-            if (!hasTime || !process.isAlive()) {
+        Poller.await(START_LIMIT_MS, PAUSE_MS, () -> printed(name).contains(Lines.READY) || !process.isAlive());
+if (!printed(name).contains(Lines.READY)) {
                 throw new IOException(
                         "the application " + name + " does not get to work: " + String.join("\n", printed(name)));
             }
-            Thread.sleep(PAUSE_MS);
-        }
+            
     }
 
     /** Ends them cleanly. */

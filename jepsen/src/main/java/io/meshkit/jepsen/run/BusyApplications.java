@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.run;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.jepsen.application.BusyApplication;
@@ -45,14 +47,7 @@ final class BusyApplications implements AutoCloseable {
     }
 
     private boolean await(Predicate<BusyApplication> condition) throws InterruptedException {
-        long startNanos = System.nanoTime();
-        while (!running.stream().allMatch(condition)) {
-            if (System.nanoTime() - startNanos > LIMIT.toNanos()) {
-                return false;
-            }
-            Thread.sleep(PAUSE_MS);
-        }
-        return true;
+        return Poller.await(LIMIT.toMillis(), PAUSE_MS, () -> running.stream().allMatch(condition));
     }
 
     @Override

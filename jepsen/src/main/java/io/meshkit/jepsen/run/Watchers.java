@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.run;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.client.Watch;
 import io.meshkit.client.WatchSettings;
 import io.meshkit.jepsen.checker.Judgement;
@@ -58,13 +60,10 @@ final class Watchers implements AutoCloseable {
         for (String document : single) {
             begin(clients.get(clients.size() - 1), "", document);
         }
-        long start = System.nanoTime();
-        while (!followers.stream().allMatch(Follower::hasBegun)) {
-            if (System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(START_LIMIT_MS)) {
+        if (!Poller.await(START_LIMIT_MS, PAUSE_MS, () -> followers.stream().allMatch(Follower::hasBegun))) {
                 throw new IllegalStateException("not every watch begins within " + START_LIMIT_MS + " ms");
             }
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-        }
+            
     }
 
     /** @param node empty for any; document: empty for all */
@@ -101,10 +100,7 @@ final class Watchers implements AutoCloseable {
             }
         }
         long start = System.nanoTime();
-        while (!waiting.stream().allMatch(follower -> follower.hasEnded() || follower.position() >= revision)
-                && System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(END_LIMIT_MS)) {
-            TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-        }
+Poller.await(END_LIMIT_MS, PAUSE_MS, () -> waiting.stream().allMatch(follower -> follower.hasEnded() || follower.position() >= revision));
         long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
         List<String> behind = waiting.stream()
                 .filter(follower -> follower.position() < revision)

@@ -33,18 +33,21 @@ public final class NodeGroup implements AutoCloseable {
      */
     public static void awaitReady(List<? extends SupervisedProcess> nodes, BooleanSupplier ready, Duration limit)
             throws IOException, InterruptedException {
-        long start = System.nanoTime();
-        while (!ready.getAsBoolean()) {
-            for (SupervisedProcess node : nodes) {
-                requireRunning(node);
-            }
-            if (System.nanoTime() - start > limit.toNanos()) {
+        boolean isReady = Poller.await(limit.toMillis(), POLL_INTERVAL.toMillis(), () -> {
+if (ready.getAsBoolean()) {
+return true;
+}
+for (SupervisedProcess node : nodes) {
+requireRunning(node);
+}
+return false;
+});
+if (!isReady) {
                 StringBuilder message = new StringBuilder("the nodes are not ready after " + limit.toSeconds() + " s");
                 nodes.forEach(node -> message.append("\n" + node.id() + ":\n" + node.lastLines(LINES_SHOWN)));
                 throw new IOException(message.toString());
             }
-            Thread.sleep(POLL_INTERVAL);
-        }
+            
     }
 
     private static void requireRunning(SupervisedProcess node) throws IOException {

@@ -116,14 +116,7 @@ public final class NodeProcess {
      */
     public boolean pause() throws IOException, InterruptedException {
         signal("STOP");
-        long start = System.nanoTime();
-        while (System.nanoTime() - start < STATE_LIMIT.toNanos()) {
-            if (isStopped()) {
-                return true;
-            }
-            Thread.sleep(2);
-        }
-        return false;
+        return Poller.await(STATE_LIMIT.toMillis(), 2, this::isStopped);
     }
 
     /** SIGCONT; harmless to a process that is not stopped. */

@@ -1,5 +1,7 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.process.Poller;
+
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
 import java.time.Duration;
@@ -98,10 +100,7 @@ final class WatchLoop implements Window.Loop, AutoCloseable {
         var counted = delay.getIntervalHistogram();
         Tally tally = puts.endWindow(drainMs);
         Map<String, Long> errors = new TreeMap<>(tally.errors());
-        long untilNanos = System.nanoTime() + deliveredWithin.toNanos();
-        while (missing() > 0 && System.nanoTime() - untilNanos < 0) {
-            Thread.sleep(POLL_MS);
-        }
+        Poller.await(deliveredWithin.toMillis(), POLL_MS, () -> missing() <= 0);
         if (missing() > 0) {
             errors.put(LOST, missing());
         }

@@ -1,5 +1,11 @@
 package io.meshkit.jepsen.region;
 
+import java.util.concurrent.atomic.AtomicReference;
+
+import java.util.Objects;
+
+import io.meshkit.process.Poller;
+
 import io.meshkit.api.RegistryException;
 import java.io.IOException;
 import java.time.Duration;
@@ -7,28 +13,30 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Asks again until a region gives the wanted answer. */
-final class Poller {
+final class RegionAnswers {
     static final Duration LIMIT = Duration.ofSeconds(240);
     private static final long PAUSE_MS = 100;
 
-    private Poller() {}
+    private RegionAnswers() {}
 
     /** @throws IOException with the last answer, if the wanted one does not come */
     static <T> T until(String what, Supplier<T> ask, Predicate<T> wanted) throws IOException, InterruptedException {
-        long began = System.nanoTime();
-        Object last = "";
-        while (System.nanoTime() - began < LIMIT.toNanos()) {
-            try {
-                T answer = ask.get();
-                if (wanted.test(answer)) {
-                    return answer;
-                }
-                last = answer;
-            } catch (RegistryException e) {
-                last = e.getMessage();
-            }
-            Thread.sleep(PAUSE_MS);
-        }
+        AtomicReference<T> accepted = new AtomicReference<>();
+AtomicReference<Object> last = new AtomicReference<>("");
+boolean found = Poller.await(LIMIT.toMillis(), PAUSE_MS, () -> {
+try {
+T answer = ask.get();
+accepted.set(answer);
+last.set(answer);
+return wanted.test(answer);
+} catch (RegistryException e) {
+last.set(e.getMessage());
+return false;
+}
+});
+if (found) {
+return Objects.requireNonNull(accepted.get());
+}
         throw new IOException("waited " + LIMIT.toSeconds() + " s for " + what + "; the last answer: " + last);
     }
 

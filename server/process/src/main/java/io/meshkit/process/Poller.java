@@ -1,0 +1,31 @@
+package io.meshkit.process;
+
+import java.util.concurrent.TimeUnit;
+
+/** Waits for a condition by checking it at intervals. */
+public final class Poller {
+    /** A condition, whose check may fail with {@code E}. */
+    @FunctionalInterface
+    public interface Condition<E extends Exception> {
+        boolean holds() throws E, InterruptedException;
+    }
+
+    private Poller() {}
+
+    /**
+     * Checks the condition at once, and then after each interval. An exception of the condition ends the wait.
+     *
+     * @return false if it did not hold within the limit
+     */
+    public static <E extends Exception> boolean await(long limitMs, long intervalMs, Condition<E> condition)
+            throws E, InterruptedException {
+        long start = System.nanoTime();
+        while (!condition.holds()) {
+            if (System.nanoTime() - start >= TimeUnit.MILLISECONDS.toNanos(limitMs)) {
+                return false;
+            }
+            Thread.sleep(intervalMs);
+        }
+        return true;
+    }
+}
