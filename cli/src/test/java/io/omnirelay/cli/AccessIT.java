@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -105,11 +107,7 @@ class AccessIT {
 
     /** The node writes it down after a while. */
     private void awaitUsed(String principal) throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        while (!cli.ok("mesh", "access", "show", principal, "--json").contains("lastUsedAt")) {
-            assertThat(System.nanoTime()).as("its use is written down").isLessThan(deadline);
-            Thread.sleep(500);
-        }
+        Await.every(500).untilAsserted(() -> assertThat(cli.ok("mesh", "access", "show", principal, "--json")).contains("lastUsedAt"));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -130,7 +132,7 @@ class ApplicationAccessIT {
                     ShardOwnerOptions.DEFAULT.withLeaseTtl(TTL).withEndpoint("grpc", address);
             try (ShardOwner owner = client.own(
                     "orders", new Idle(), client == worker ? options.withStateListener(states::add) : options)) {
-                Eventually.holds("it owns all shards", () -> owner.shards().size() == 300);
+                Await.every(50).alias("it owns all shards").until(() -> owner.shards().size() == 300);
                 Worker registered = client.workers()
                         .list(ListWorkersRequest.newBuilder()
                                 .setNamespace("orders")
@@ -146,14 +148,12 @@ class ApplicationAccessIT {
                                         .getLease()
                                         .getId())
                                 .build());
-                Eventually.holds(
-                        "the route leads to it",
-                        () -> client.route("orders", "key")
+                Await.every(50).alias("the route leads to it").until(() -> client.route("orders", "key")
                                 .flatMap(route -> route.address("grpc"))
                                 .equals(Optional.of(address)));
             }
         }
-        Eventually.holds("the listener has heard of the end", () -> states.contains(ShardOwner.State.CLOSED));
+        Await.every(50).alias("the listener has heard of the end").until(() -> states.contains(ShardOwner.State.CLOSED));
         assertThat(states).containsExactly(ShardOwner.State.WORKING, ShardOwner.State.CLOSING, ShardOwner.State.CLOSED);
 
         // Denials are recorded in order, so any earlier one is there when this one is.
@@ -162,9 +162,7 @@ class ApplicationAccessIT {
         }
         try (MeshKitClient admin = MeshKitClient.open(ClientContext.load(directory.resolve("quorum")))) {
             for (String principal : List.of("orders-worker", "orders-team")) {
-                Eventually.holds(
-                        "the denial is recorded",
-                        () -> !deniedVerbs(admin, principal).isEmpty());
+                Await.every(50).alias("the denial is recorded").until(() -> !deniedVerbs(admin, principal).isEmpty());
                 assertThat(deniedVerbs(admin, principal)).containsOnly("GetConfig");
             }
         }
@@ -189,7 +187,7 @@ class ApplicationAccessIT {
         MeshKitClient mail = grant("mail-worker", "--as worker --namespace mail");
         MeshKitClient other = grant("other-worker", "--as worker --namespace other");
         try (ShardOwner owner = mail.own("mail", new Idle(), ShardOwnerOptions.DEFAULT.withNodeId("mail-1"))) {
-            Eventually.holds("it works", () -> owner.state() == ShardOwner.State.WORKING);
+            Await.every(50).alias("it works").until(() -> owner.state() == ShardOwner.State.WORKING);
             Peer impostor = peer("mail-1", "worker").toBuilder()
                     .setMeta(RecordMeta.newBuilder().putLabels(ShardOwnerOptions.NAMESPACE_LABEL, "other"))
                     .build();
@@ -212,7 +210,7 @@ class ApplicationAccessIT {
                                     TTL,
                                     PLAIN));
             try (ShardOwner refused = other.own("mail", new Idle())) {
-                Eventually.holds("it is refused", () -> refused.state() == ShardOwner.State.REFUSED);
+                Await.every(50).alias("it is refused").until(() -> refused.state() == ShardOwner.State.REFUSED);
             }
         }
     }
@@ -231,8 +229,7 @@ class ApplicationAccessIT {
                         .start()) {
             assertThat(paying.awaitRegistered(PATIENCE) && selling.awaitRegistered(PATIENCE))
                     .isTrue();
-            Eventually.holds(
-                    "the shop sees the payments", () -> called.get("payments-1").isPresent());
+            Await.every(50).alias("the shop sees the payments").until(() -> called.get("payments-1").isPresent());
             assertThat(payments.peers().get("shop-1").getRole()).isEqualTo("shop");
             assertThat(shop.call(
                                     DiscoveryServiceGrpc.getResolveServiceMethod(),
@@ -278,11 +275,10 @@ class ApplicationAccessIT {
             assertThat(registration.awaitRegistered(PATIENCE)).isTrue();
 
             cli.ok("mesh", "access", "end", "ledger", "--yes");
-            Eventually.holds("it is refused", () -> registration.state() == ServiceRegistration.State.REFUSED);
+            Await.every(50).alias("it is refused").until(() -> registration.state() == ServiceRegistration.State.REFUSED);
 
             grant("ledger", "--as service --role ledger");
-            Eventually.holds(
-                    "it is registered again", () -> registration.state() == ServiceRegistration.State.REGISTERED);
+            Await.every(50).alias("it is registered again").until(() -> registration.state() == ServiceRegistration.State.REGISTERED);
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
@@ -87,13 +89,7 @@ class ExperimentsIT {
     }
 
     private static void await(String part, String line, String... more) throws InterruptedException {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(2);
-        for (String said = said(line, more); !said.contains(part); said = said(line, more)) {
-            assertThat(System.nanoTime() - end)
-                    .as("%s says %s, and not %s", line, said, part)
-                    .isNegative();
-            Thread.sleep(200);
-        }
+        Await.every(200).alias(line).until(() -> said(line, more), said -> said.contains(part));
     }
 
     /** Waits until the quorum bears it: the machine may be busy. */

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
@@ -121,10 +123,10 @@ class FirstMembersIT {
         AtomicBoolean enough = new AtomicBoolean();
         Thread caller = Thread.ofPlatform().start(() -> call(enough, calls, failures));
         try {
-            Eventually.holds("every first member has a certificate of the registry, for both ports", this::allRenewed);
-            Eventually.holds("the first ones have ended", () -> Instant.now().isAfter(end.plusSeconds(2)));
+            Await.every(50).alias("every first member has a certificate of the registry, for both ports").until(this::allRenewed);
+            Await.every(50).alias("the first ones have ended").until(() -> Instant.now().isAfter(end.plusSeconds(2)));
             int before = calls.get();
-            Eventually.holds("clients go on", () -> calls.get() > before + 20);
+            Await.every(50).alias("clients go on").until(() -> calls.get() > before + 20);
         } finally {
             enough.set(true);
             caller.join();

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Struct;
@@ -154,7 +156,7 @@ final class LifeCycle implements AutoCloseable {
 
     private void start() throws Exception {
         node = new EmbeddedNode(quorum.resolve("node-1/server.yaml"));
-        Eventually.holds("the node is ready", node::isReady);
+        Await.every(50).alias("the node is ready").until(node::isReady);
         client = MeshKitClient.open(ClientContext.load(quorum.resolve("client.yaml")));
     }
 

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -47,7 +49,6 @@ import org.junit.jupiter.api.io.TempDir;
 class MemberJoinIT {
     private static final int BASE_PORT = TestPorts.base(6);
     private static final int NEW_PORT = BASE_PORT + 50;
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
     private static final char[] NO_PASSWORD = new char[0];
 
     @TempDir
@@ -104,13 +105,6 @@ class MemberJoinIT {
         assertThat(result.err()).contains(words);
     }
 
-    private static void await(String what, BooleanSupplier holds) throws InterruptedException {
-        long start = System.nanoTime();
-        while (!holds.getAsBoolean()) {
-            assertThat(System.nanoTime() - start).as(what).isLessThan(LIMIT_NANOS);
-            Thread.sleep(100);
-        }
-    }
 
     @Test
     void memberJoinsByAToken_votes_renews_andIsOutForEverWhenItIsRevoked() throws Exception {
@@ -141,32 +135,30 @@ class MemberJoinIT {
         notAClient();
 
         start();
-        await("node-4 is added", () -> add().exitCode() == 0);
+        Await.every(100).alias("node-4 is added").until(() -> add().exitCode() == 0);
         Path context = context("node-1", "node-2", "node-3", "node-4");
-        await(
-                "node-4 is ready",
-                () -> cli.run("mesh", "whoami", "--context", context.toString(), "--node", "node-4")
+        Await.every(100).alias("node-4 is ready").until(() -> cli.run("mesh", "whoami", "--context", context.toString(), "--node", "node-4")
                                 .exitCode()
                         == 0);
         assertThat(cli.ok("quorum", "members", "list")).contains("node-4").contains("ready");
         cli.ok("mesh", "peers", "register", "p-1", "--role", "gateway", "--context", context.toString());
-        await("all four have the same state", () -> sameState(context, 4));
+        Await.every(100).alias("all four have the same state").until(() -> sameState(context, 4));
         assertThat(raftPort("node-1")).isEqualTo("accepted");
 
-        await("it has renewed its certificate", () -> !held().equals(first));
-        await("and shows the new one", () -> shown().equals(held()));
+        Await.every(100).alias("it has renewed its certificate").until(() -> !held().equals(first));
+        Await.every(100).alias("and shows the new one").until(() -> shown().equals(held()));
 
         String former = leaderBesideNode4(context);
         kill(former);
-        await("another leads", () -> !leader().isEmpty() && !leader().equals(former));
+        Await.every(100).alias("another leads").until(() -> !leader().isEmpty() && !leader().equals(former));
         cli.ok("mesh", "peers", "register", "p-2", "--role", "gateway", "--context", context.toString());
         Path living = context(Stream.of("node-1", "node-2", "node-3", "node-4")
                 .filter(node -> !node.equals(former))
                 .toArray(String[]::new));
-        await("the three have the same state", () -> sameState(living, 3));
+        Await.every(100).alias("the three have the same state").until(() -> sameState(living, 3));
 
         cli.ok("quorum", "up", "--wait", "180");
-        await("all four have the same state again", () -> sameState(context, 4));
+        Await.every(100).alias("all four have the same state again").until(() -> sameState(context, 4));
         revoked(context);
         for (String node : List.of("node-1", "node-2", "node-3")) {
             try (Stream<Path> logs = Files.walk(quorum().resolve(node).resolve("log"))) {
@@ -186,17 +178,15 @@ class MemberJoinIT {
         cli.ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "node/node-4", "--yes", "--reason", "stolen");
 
         cli.ok("mesh", "peers", "register", "p-3", "--role", "gateway");
-        await("the leader hears nothing of it", () -> row("node-4").contains(" silent "));
-        await("the three have the same state", () -> sameState(quorum().resolve("client.yaml"), 3));
+        Await.every(100).alias("the leader hears nothing of it").until(() -> row("node-4").contains(" silent "));
+        Await.every(100).alias("the three have the same state").until(() -> sameState(quorum().resolve("client.yaml"), 3));
         assertThat(local("node-1", "p-3", context).exitCode()).isZero();
         assertThat(local("node-4", "p-2", context).exitCode())
                 .as("it answers from what it has")
                 .isZero();
         refused(local("node-4", "p-3", context), ErrorCode.NOT_FOUND.exitCode(), "p-3");
-        await("its certificate opens no Raft port", () -> raftPort(leader).equals("refused"));
-        await(
-                "one of the others leads",
-                () -> List.of("node-1", "node-2", "node-3").contains(leader()));
+        Await.every(100).alias("its certificate opens no Raft port").until(() -> raftPort(leader).equals("refused"));
+        Await.every(100).alias("one of the others leads").until(() -> List.of("node-1", "node-2", "node-3").contains(leader()));
         refused(
                 cli.run("mesh", "bootstrap", "issue-token", "--member", "node-4", "--host", "h"),
                 ErrorCode.ALREADY_EXISTS.exitCode(),
@@ -462,7 +452,7 @@ class MemberJoinIT {
         if (leader().equals("node-4")) {
             cli.ok("quorum", "transfer-leadership", "--context", context.toString());
         }
-        await("node-4 does not lead", () -> !leader().isEmpty() && !leader().equals("node-4"));
+        Await.every(100).alias("node-4 does not lead").until(() -> !leader().isEmpty() && !leader().equals("node-4"));
         return leader();
     }
 

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ChannelCredentials;
@@ -207,7 +209,7 @@ class RecoveryIT {
                 MeshKitClient.open(new ClientContext(
                         admin.name(), admin.clusterId(), admin.endpoints(), admin.ca(), null, null, token))));
         applications.add(new Application("b", MeshKitClient.open(ClientContext.load(workload.resolve("client.yaml")))));
-        Eventually.holds("the applications hold everything", () -> allHeldFrom(1));
+        Await.every(50).alias("the applications hold everything").until(() -> allHeldFrom(1));
     }
 
     private void kill(String... nodes) throws IOException {
@@ -226,14 +228,12 @@ class RecoveryIT {
         long served = System.nanoTime();
         assertThat(said).doesNotContain("samples/", "no audit entries");
         long floor = Long.parseLong(said.replaceFirst("(?s).*continue at (\\d+).*", "$1"));
-        Eventually.holds("the applications hold everything again", () -> allHeldFrom(floor));
+        Await.every(50).alias("the applications hold everything again").until(() -> allHeldFrom(floor));
         System.out.printf(
                 "after %s the quorum served in %d ms, and everything was held again in %d ms%n",
                 disaster, (served - begun) / 1_000_000, (System.nanoTime() - begun) / 1_000_000);
         for (Application application : applications) {
-            Eventually.holds(
-                    application.name + " is registered",
-                    () -> application.registration.state() == ServiceRegistration.State.REGISTERED);
+            Await.every(50).alias(application.name + " is registered").until(() -> application.registration.state() == ServiceRegistration.State.REGISTERED);
             assertThat(application.client.peers().get(application.name).getStatus())
                     .isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
         }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -35,11 +37,7 @@ class RegionsIT {
     }
 
     private void until(String line, String words) throws InterruptedException {
-        long endNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        for (Cli.Result last = run(line); !last.out().contains(words); last = run(line)) {
-            assertThat(endNanos - System.nanoTime()).as("%s: %s", line, last).isPositive();
-            Thread.sleep(100);
-        }
+        Await.every(100).alias(line).until(() -> run(line), last -> last.out().contains(words));
     }
 
     private void write(String name, String where) {

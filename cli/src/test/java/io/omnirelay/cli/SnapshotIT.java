@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Timestamps;
@@ -405,7 +407,7 @@ class SnapshotIT {
         String revision = ofFirst.replaceFirst("(?s).*as of revision (\\d+).*", "$1");
         // Times are shown in seconds.
         long savedIn = Instant.now().getEpochSecond();
-        Eventually.holds("the next second has begun", () -> Instant.now().getEpochSecond() > savedIn);
+        Await.every(50).alias("the next second has begun").until(() -> Instant.now().getEpochSecond() > savedIn);
         done(first, "mesh", "peers", "register", "b");
         done(first, "mesh", "snapshot", "save", backups);
 

@@ -1,5 +1,7 @@
 package io.meshkit.client;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -127,14 +129,9 @@ class TransportTest {
         return client.transportStats().nodes().get(0);
     }
 
-    private static void until(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
 
     private static void untilHttp3(MeshKitClient client) throws InterruptedException {
-        until(() -> get(client).transport() == TransportKind.HTTP3);
+        Await.every(20).until(() -> get(client).transport() == TransportKind.HTTP3);
     }
 
     @ParameterizedTest
@@ -171,7 +168,7 @@ class TransportTest {
         assertThat(node.reasons).containsExactly("refused");
         assertThat(client.transportStats().recent()).isEqualTo(told);
         assertThat(client.transportStats().downgrades()).containsEntry(DowngradeReason.REFUSED, 1L);
-        until(() -> getOnce(client).transport() == TransportKind.HTTP2
+        Await.every(20).until(() -> getOnce(client).transport() == TransportKind.HTTP2
                 && stats(client).lastProbe() != null
                 && !stats(client).lastProbe().connected());
 
@@ -291,7 +288,7 @@ class TransportTest {
         for (int i = 0; i < 50; i++) {
             calls.add(client.callAsync(GET, GET_A, CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(2))));
         }
-        until(() -> calls.stream().allMatch(CompletableFuture::isDone));
+        Await.every(20).until(() -> calls.stream().allMatch(CompletableFuture::isDone));
         assertThat(calls).allMatch(CompletableFuture::isCompletedExceptionally);
         long attempts = stats(client).calls().values().stream()
                 .mapToLong(Long::longValue)
@@ -336,9 +333,9 @@ class TransportTest {
         getOnce(client);
         gate.shut(false);
         untilHttp3(client);
-        until(() -> node.quicConnections.get() == 1);
+        Await.every(20).until(() -> node.quicConnections.get() == 1);
         client.close();
-        until(() -> node.quicConnections.get() == 0);
+        Await.every(20).until(() -> node.quicConnections.get() == 0);
         assertThat(client.callAsync(GET, GET_A)).isCompletedExceptionally();
     }
 
@@ -350,7 +347,7 @@ class TransportTest {
         MeshKitClient client = client(TransportMode.AUTO, node.through(gate));
         CompletableFuture<GetPeerResponse> call = client.callAsync(GET, GET_A);
         client.close();
-        until(call::isDone);
+        Await.every(20).until(call::isDone);
         assertThat(call).isCompletedExceptionally();
     }
 
@@ -393,12 +390,12 @@ class TransportTest {
         }
         for (int restart = 0; restart < 3; restart++) {
             int before = node.cordons.size();
-            until(() -> node.cordons.size() > before + 20);
+            Await.every(20).until(() -> node.cordons.size() > before + 20);
             node.stop(Duration.ofMillis(drainMs));
             node.start(true);
         }
         int before = node.cordons.size();
-        until(() -> node.cordons.size() > before + 20);
+        Await.every(20).until(() -> node.cordons.size() > before + 20);
         over.set(true);
         int calls = 0;
         for (CompletableFuture<Integer> caller : callers) {

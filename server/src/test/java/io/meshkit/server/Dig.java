@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.meshkit.process.Commands;
@@ -23,8 +25,6 @@ record Dig(int port) {
     }
 
     void await(String question, String part) throws IOException, InterruptedException {
-        while (!ask(question).contains(part)) {
-            Thread.sleep(50);
-        }
+        Await.every(50).until(() -> ask(question), answer -> answer.contains(part));
     }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.server.process.QuorumFiles;
@@ -104,13 +106,7 @@ class FloodIT {
 
     /** The administrator's rate is limited, too, and asking who leads has used it. */
     private static HttpResponse<String> served(Rest admin, String method, String path, String body) throws Exception {
-        while (true) {
-            HttpResponse<String> answer = admin.call(QuorumFiles.ADMIN_TOKEN, method, path, body);
-            if (answer.statusCode() != 429) {
-                return answer;
-            }
-            Thread.sleep(100);
-        }
+        return Await.every(100).until(() -> admin.call(QuorumFiles.ADMIN_TOKEN, method, path, body), answer -> answer.statusCode() != 429);
     }
 
     private interface Call {

@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -46,11 +48,6 @@ class FrozenNodeIT {
     @TempDir
     Path directory;
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
 
     private static MeshKitClient client(TestQuorum quorum, TransportMode transport) {
         return MeshKitClient.builder()
@@ -90,7 +87,7 @@ class FrozenNodeIT {
         while (true) {
             Following following = new Following();
             Watch watch = client.watch(WatchPeersRequest.getDefaultInstance(), following);
-            await(() -> !following.node.isEmpty());
+            Await.every(20).until(() -> !following.node.isEmpty());
             if (following.node.equals(FROZEN)) {
                 return following;
             }
@@ -131,12 +128,12 @@ class FrozenNodeIT {
                     .register(peer.toBuilder().setId("b").build(), PLAIN)
                     .getResult()
                     .getRevision();
-            await(() -> watches.stream().allMatch(watch -> watch.revision >= revision));
+            Await.every(20).until(() -> watches.stream().allMatch(watch -> watch.revision >= revision));
             assertThat(watches).noneMatch(watch -> watch.leftBecause.contains("was silent for"));
 
             quorum.process(FROZEN).resume();
             for (MeshKitClient client : clients) {
-                await(() -> localRead(client).equals(FROZEN));
+                Await.every(20).until(() -> localRead(client).equals(FROZEN));
             }
         } finally {
             clients.forEach(MeshKitClient::close);

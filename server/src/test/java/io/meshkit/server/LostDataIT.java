@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.process.Commands;
@@ -29,7 +31,6 @@ import org.junit.jupiter.api.io.TempDir;
 /** Members whose data directory has forgotten what they acknowledged. */
 @Order(5)
 class LostDataIT {
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     @TempDir
     Path directory;
@@ -57,9 +58,7 @@ class LostDataIT {
             quorum.awaitReady(lost);
             assertThat(quorum.process(lost).output()).contains("are an old copy");
             mutators.stop();
-            await(
-                    "one history",
-                    () -> quorum.nodes().stream()
+            Await.every(100).alias("one history").until(() -> quorum.nodes().stream()
                                     .map(node -> quorum.status(node)
                                             .map(GetQuorumStatusResponse::getStateHash)
                                             .orElse(node))
@@ -67,9 +66,7 @@ class LostDataIT {
                                     .count()
                             == 1);
             // It serves reads a moment before it has its vote again.
-            await(
-                    "its vote",
-                    () -> quorum.status(lost)
+            Await.every(100).alias("its vote").until(() -> quorum.status(lost)
                             .filter(status -> status.getTrouble().isEmpty())
                             .isPresent());
         }
@@ -89,9 +86,7 @@ class LostDataIT {
             register(quorum, "forgotten-1");
             register(quorum, "forgotten-2");
             long revision = quorum.statusOf(quorum.leader()).getRevision();
-            await(
-                    "the first member to have it",
-                    () -> quorum.status("node-1")
+            Await.every(100).alias("the first member to have it").until(() -> quorum.status("node-1")
                             .filter(status -> status.getRevision() == revision)
                             .isPresent());
             // On its disk, not only in its log: what a log holds beyond the store may have been acknowledged to nobody.
@@ -157,15 +152,6 @@ class LostDataIT {
         }
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > LIMIT_NANOS) {
-                throw new AssertionError("waited in vain for " + what);
-            }
-            TimeUnit.MILLISECONDS.sleep(100);
-        }
-    }
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {
         Files.createDirectories(to);

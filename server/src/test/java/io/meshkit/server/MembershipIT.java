@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
@@ -225,24 +227,12 @@ class MembershipIT {
 
     /** A member that comes back answers before it votes. */
     private void awaitVoters(int count) throws InterruptedException {
-        long start = System.nanoTime();
-        while (voters().size() != count) {
-            if (System.nanoTime() - start > LIMIT_NANOS) {
-                throw new AssertionError("voters: " + voters());
-            }
-            Thread.sleep(100);
-        }
+        Await.every(100).until(() -> voters(), voters -> voters.size() == count);
     }
 
     private void transferFrom(String former) throws InterruptedException {
         stub().transferLeadership(TransferLeadershipRequest.getDefaultInstance());
-        long start = System.nanoTime();
-        while (quorum.leader().equals(former)) {
-            if (System.nanoTime() - start > LIMIT_NANOS) {
-                throw new AssertionError(former + " still leads");
-            }
-            Thread.sleep(50);
-        }
+        Await.every(50).until(quorum::leader, leader -> !leader.equals(former));
     }
 
     private interface Step {

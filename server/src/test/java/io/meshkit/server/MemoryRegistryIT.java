@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.client.ClientContext;
@@ -77,11 +79,7 @@ class MemoryRegistryIT extends RegistryContract {
     }
 
     private static void awaitEmpty(Informer<Peer> informer) throws InterruptedException {
-        long start = System.nanoTime();
-        while (informer.size() > 0) {
-            assertThat(System.nanoTime() - start).as("nanoseconds waited").isLessThan(PATIENCE.toNanos());
-            Thread.sleep(10);
-        }
+        Await.until(() -> informer.size() == 0);
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.domain.records.PeerKind.PEER;
 import static io.meshkit.domain.records.ShardKind.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -82,18 +84,18 @@ class RegionLinkIT {
         assertThat(us.client.leases().summary().getAlive()).isZero();
         assertThat(primaryNamedBy(() -> us.client.leases().keepAlive(List.of(lease))))
                 .isEqualTo("eu");
-        until(() -> eu.sees(us).getReachable() && us.sees(eu).getReachable());
+        Await.every(20).until(() -> eu.sees(us).getReachable() && us.sees(eu).getReachable());
         eu.client
                 .replication()
                 .promote(promotion().setPauseMax(Times.duration(60_000)).build());
-        until(() -> us.row().getRole() == RegionRole.REGION_ROLE_PRIMARY);
+        Await.every(20).until(() -> us.row().getRole() == RegionRole.REGION_ROLE_PRIMARY);
 
         assertThat(us.client.leases().keepAlive(List.of(lease)).getFirst().getState())
                 .isEqualTo(LeaseState.LEASE_STATE_ALIVE);
         assertThat(primaryNamedBy(() -> eu.client.leases().keepAlive(List.of(lease))))
                 .isEqualTo("us");
         us.advanceMonotonicTime(Duration.ofHours(2));
-        until(() -> eu.client.peers().get("a").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
+        Await.every(20).until(() -> eu.client.peers().get("a").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
     }
 
     @Test
@@ -159,7 +161,7 @@ class RegionLinkIT {
             eu.client.call(TransactionServiceGrpc.getTransactMethod(), shards.build());
         }
         IntStream.range(0, 5).forEach(i -> eu.client.config().patch("c" + i, text("k", "v"), WHY));
-        until(() -> RegionStates.followFrom(eu.store, us.row().getPosition()) == 0);
+        Await.every(20).until(() -> RegionStates.followFrom(eu.store, us.row().getPosition()) == 0);
         us.start();
         caughtUp();
         assertThat(compared().getEqual()).isTrue();
@@ -209,7 +211,7 @@ class RegionLinkIT {
         us.start();
         follow();
 
-        until(() -> us.sees(eu).getProblem().contains("certificate"));
+        Await.every(20).until(() -> us.sees(eu).getProblem().contains("certificate"));
         assertThat(us.row().getRole()).isEqualTo(RegionRole.REGION_ROLE_BACKFILLING);
         register(eu, "a");
     }
@@ -224,7 +226,7 @@ class RegionLinkIT {
                         .setRegion(us.region().setNodes(0, eu.region().getNodes(0)))
                         .build());
 
-        until(() -> eu.sees(us).getProblem().startsWith("quorum " + eu.files.clusterId() + " answers at its address"));
+        Await.every(20).until(() -> eu.sees(us).getProblem().startsWith("quorum " + eu.files.clusterId() + " answers at its address"));
     }
 
     private void join(String... settingsOfPrimary) throws Exception {
@@ -252,11 +254,11 @@ class RegionLinkIT {
     }
 
     private void caughtUp() throws InterruptedException {
-        until(() -> us.row().getPosition().equals(eu.row().getPosition()));
+        Await.every(20).until(() -> us.row().getPosition().equals(eu.row().getPosition()));
     }
 
     private RegionComparison compared() throws InterruptedException {
-        until(() -> us.sees(eu).getReachable());
+        Await.every(20).until(() -> us.sees(eu).getReachable());
         return us.client.replication().verify().getComparisons(0);
     }
 
@@ -288,10 +290,4 @@ class RegionLinkIT {
                 .build();
     }
 
-    /** The test's timeout ends the wait. */
-    private static void until(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -72,15 +74,6 @@ abstract class RegistryContract {
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
-    private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            assertThat(System.nanoTime() - start)
-                    .as("nanoseconds waited for " + what)
-                    .isLessThan(TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS));
-            Thread.sleep(20);
-        }
-    }
 
     @ParameterizedTest
     @EnumSource(
@@ -184,9 +177,7 @@ abstract class RegistryContract {
             assertThat(informer.get("seen-1")).isPresent();
             client.peers().register(peer("seen-2"), NO_OPTIONS);
             client.peers().deregister("seen-1", NO_OPTIONS);
-            await(
-                    "the changes",
-                    () -> informer.get("seen-2").isPresent()
+            Await.every(20).alias("the changes").until(() -> informer.get("seen-2").isPresent()
                             && informer.get("seen-1").isEmpty());
         }
     }
@@ -206,6 +197,6 @@ abstract class RegistryContract {
     @Test
     void leaseThatNobodyKeepsAlive_ends() throws Exception {
         client.peers().register(peer("silent"), Duration.ofSeconds(1), NO_OPTIONS);
-        await("the lease to end", () -> client.peers().get("silent").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
+        Await.every(20).alias("the lease to end").until(() -> client.peers().get("silent").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
     }
 }

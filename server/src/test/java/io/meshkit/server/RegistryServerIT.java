@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -167,13 +169,7 @@ class RegistryServerIT {
     private static void awaitSnapshotOfAll(String away) throws InterruptedException {
         long end = quorum.statusOf(quorum.leader()).getAppliedIndex();
         for (String node : quorum.nodes()) {
-            long start = System.nanoTime();
-            while (!node.equals(away) && snapshot(node) < end) {
-                assertThat(System.nanoTime() - start)
-                        .as("a snapshot of %s", node)
-                        .isLessThan(LIMIT_NANOS);
-                Thread.sleep(100);
-            }
+            Await.every(100).alias("a snapshot of " + node).until(() -> node.equals(away) || snapshot(node) >= end);
         }
     }
 

@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static io.meshkit.server.process.QuorumFiles.READER_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -25,13 +27,7 @@ class ReloadIT {
     }
 
     private static void await(Rest rest, String path, String text) throws Exception {
-        long end = System.nanoTime() + 60_000_000_000L;
-        String body = "";
-        while (!body.contains(text)) {
-            assertThat(System.nanoTime()).as(body).isLessThan(end);
-            Thread.sleep(50);
-            body = rest.call(ADMIN_TOKEN, "GET", path, "").body();
-        }
+        Await.every(50).until(() -> rest.call(ADMIN_TOKEN, "GET", path, "").body(), body -> body.contains(text));
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
@@ -153,13 +155,7 @@ class SdkWatchIT {
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long start = System.nanoTime();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(180)) {
-                throw new AssertionError("waited in vain for " + what + ": " + followers);
-            }
-            Thread.sleep(20);
-        }
+        Await.every(20).untilAsserted(() -> assertThat(condition.getAsBoolean()).as(() -> what + ": " + followers).isTrue());
     }
 
     private static List<Long> upTo(long last) {

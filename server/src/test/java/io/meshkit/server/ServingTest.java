@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -38,11 +40,6 @@ class ServingTest {
     @TempDir
     Path directory;
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
 
     private static boolean is(ServingStatus status, ManagedChannel channel) {
         try {
@@ -71,15 +68,15 @@ class ServingTest {
         Map<String, String> settings = Map.of("limits", "{leader-wait-ms: 60000}");
         try (TestQuorum quorum = TestQuorum.inJvm(directory, 2, settings)) {
             ManagedChannel channel = quorum.channel(NODE);
-            await(() -> is(ServingStatus.SERVING, channel));
+            Await.until(() -> is(ServingStatus.SERVING, channel));
 
             quorum.stop("node-2");
-            await(() -> channel.getState(false) == ConnectivityState.IDLE);
+            Await.until(() -> channel.getState(false) == ConnectivityState.IDLE);
             assertThat(is(ServingStatus.NOT_SERVING, channel)).isTrue();
 
             quorum.stop(NODE);
             quorum.startInJvm(NODE);
-            await(() -> is(ServingStatus.NOT_SERVING, channel));
+            Await.until(() -> is(ServingStatus.NOT_SERVING, channel));
             assertThatThrownBy(() -> list(channel, ADMIN_TOKEN, ReadLevel.READ_LEVEL_LINEARIZABLE))
                     .hasMessageContainingAll("UNAVAILABLE", "since it started");
             assertThatThrownBy(() -> list(channel, "mkr_a-token-that-it-may-not-know-yet", ReadLevel.READ_LEVEL_LOCAL))
@@ -87,7 +84,7 @@ class ServingTest {
             list(channel, ADMIN_TOKEN, ReadLevel.READ_LEVEL_LOCAL);
 
             quorum.startInJvm("node-2");
-            await(() -> is(ServingStatus.SERVING, channel));
+            Await.until(() -> is(ServingStatus.SERVING, channel));
             list(channel, ADMIN_TOKEN, ReadLevel.READ_LEVEL_LINEARIZABLE);
         }
     }
@@ -111,18 +108,18 @@ class ServingTest {
                     Http3Channel.builder("127.0.0.1", member.https()).tls(tls).build());
             try {
                 for (ManagedChannel channel : expiring) {
-                    await(() -> is(ServingStatus.SERVING, channel));
+                    Await.until(() -> is(ServingStatus.SERVING, channel));
                     // An open stream keeps the connection from being closed as idle.
                     HealthGrpc.newBlockingStub(channel)
                             .watch(HealthCheckRequest.getDefaultInstance())
                             .next();
                 }
                 ManagedChannel withoutCertificate = quorum.channel(NODE);
-                await(() -> is(ServingStatus.SERVING, withoutCertificate));
+                Await.until(() -> is(ServingStatus.SERVING, withoutCertificate));
 
                 quorum.clock(NODE).jump(Duration.ofDays(2));
 
-                await(() -> expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
+                Await.until(() -> expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
                 assertThat(withoutCertificate.getState(false)).isEqualTo(ConnectivityState.READY);
             } finally {
                 expiring.forEach(ManagedChannel::shutdownNow);

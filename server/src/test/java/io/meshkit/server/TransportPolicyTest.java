@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -31,7 +33,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real node: what it counts, what it refuses, what it does not let into its configuration. */
 class TransportPolicyTest {
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
     @TempDir
     static Path directory;
@@ -84,13 +85,6 @@ class TransportPolicyTest {
                 .sum();
     }
 
-    private static void await(java.util.concurrent.Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + LIMIT_NANOS;
-        while (!condition.call()) {
-            assertThat(System.nanoTime()).as("still waiting").isLessThan(deadline);
-            Thread.sleep(20);
-        }
-    }
 
     @Test
     void browser_isADowngradeOnlyOffThePreferredWay() throws Exception {
@@ -123,9 +117,9 @@ class TransportPolicyTest {
                 .listPeers(ListPeersRequest.getDefaultInstance());
 
         // Calls are counted when they have ended, which their caller may hear of before.
-        await(() -> calls("meshkit.v1.PeerService", "http2", "json") == before + 1);
-        await(() -> downgrades(DowngradeHeader.UNDECLARED) == undeclared + 1);
-        await(() -> downgrades(DowngradeHeader.QUIC_BLOCKED) == 1);
+        Await.until(() -> calls("meshkit.v1.PeerService", "http2", "json") == before + 1);
+        Await.until(() -> downgrades(DowngradeHeader.UNDECLARED) == undeclared + 1);
+        Await.until(() -> downgrades(DowngradeHeader.QUIC_BLOCKED) == 1);
         assertThat(transport()
                         .listDowngradeEvents(ListDowngradeEventsRequest.getDefaultInstance())
                         .getEventsList())
@@ -168,7 +162,7 @@ class TransportPolicyTest {
                 "{'categories':[{'name':'control-plane','encodings':['protobuf']}]}");
         assertThat(good.statusCode()).as(good.body()).isEqualTo(200);
         try {
-            await(() -> stats().getPolicy().getLiveDocument().equals("in-force"));
+            Await.until(() -> stats().getPolicy().getLiveDocument().equals("in-force"));
 
             HttpResponse<String> refused = admin("GET", "/meshkit/peers", "");
             assertThat(refused.statusCode()).isEqualTo(403);
@@ -187,7 +181,7 @@ class TransportPolicyTest {
                             .setName("transport-policy")
                             .build());
         }
-        await(() -> admin("GET", "/meshkit/peers", "").statusCode() == 200);
+        Await.until(() -> admin("GET", "/meshkit/peers", "").statusCode() == 200);
     }
 
     @Test
@@ -197,7 +191,7 @@ class TransportPolicyTest {
                 "/meshkit/config/transport-policy",
                 "{'endpoints':[{'name':'meshkit.v1.VersionService','transports':['http3'],'encodings':['protobuf']}]}");
         try {
-            await(() -> stats().getPolicy().getLiveDocument().equals("in-force"));
+            Await.until(() -> stats().getPolicy().getLiveDocument().equals("in-force"));
             StatusRuntimeException refused = catchThrowableOfType(
                     StatusRuntimeException.class,
                     () -> TestQuorum.as(

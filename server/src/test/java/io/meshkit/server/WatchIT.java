@@ -1,5 +1,7 @@
 package io.meshkit.server;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -48,7 +50,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Order(7)
 class WatchIT {
     private static final int WATCHERS = 12;
-    private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(180);
 
     /** A ring so small, snapshots so often, that catching up and installing happen. */
     private static final Map<String, String> SETTINGS = Map.of(
@@ -130,13 +131,7 @@ class WatchIT {
 
         /** Its node was killed, or its stream's time was up: a fast machine may be through before either. */
         private void awaitAnotherStream() throws InterruptedException {
-            long start = System.nanoTime();
-            while (streams < 2) {
-                assertThat(System.nanoTime() - start)
-                        .as("on its first stream still")
-                        .isLessThan(LIMIT_NANOS);
-                Thread.sleep(10);
-            }
+            Await.until("a second stream", () -> streams >= 2);
         }
 
         private void take(WatchResponse message) {
@@ -208,17 +203,11 @@ class WatchIT {
     }
 
     private static void awaitAll(List<Follower> followers, long last) throws InterruptedException {
-        long start = System.nanoTime();
         for (Follower follower : followers) {
-            while (follower.reached < last) {
-                if (follower.unexpected != null) {
-                    throw new AssertionError(follower.unexpected);
-                }
-                if (System.nanoTime() - start > LIMIT_NANOS) {
-                    throw new AssertionError("a watcher is at " + follower.reached + " of " + last);
-                }
-                Thread.sleep(10);
-            }
+Await.every(10).until(() -> follower.reached, reached -> reached >= last || follower.unexpected != null);
+if (follower.reached < last) {
+throw new AssertionError(follower.unexpected);
+}
         }
     }
 

@@ -1,5 +1,7 @@
 package io.omnirelay.transport;
 
+import io.meshkit.testing.Await;
+
 import static io.omnirelay.transport.RawHttp2.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 

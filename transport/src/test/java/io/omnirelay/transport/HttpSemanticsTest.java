@@ -1,5 +1,7 @@
 package io.omnirelay.transport;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.handler.codec.DateFormatter;

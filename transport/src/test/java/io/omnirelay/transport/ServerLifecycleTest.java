@@ -1,5 +1,7 @@
 package io.omnirelay.transport;
 
+import io.meshkit.testing.Await;
+
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,5 +1,7 @@
 package io.omnirelay.transport;
 
+import io.meshkit.testing.Await;
+
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -153,7 +155,7 @@ class TimeoutsTest {
                     "POST /library:behave HTTP/1.1\r\nHost: localhost\r\nContent-Length: " + body.length() + "\r\n\r\n"
                             + body);
 
-            Await.until(SECONDS.toNanos(20), () -> library.connections.contains("closed http1.1"));
+            Await.every(5).atMost(20, SECONDS).until(() -> library.connections.contains("closed http1.1"));
             Await.until(() -> library.summaries.stream().anyMatch(s -> s.httpStatus() == 0));
         }
     }

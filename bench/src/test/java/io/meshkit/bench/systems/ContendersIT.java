@@ -1,5 +1,7 @@
 package io.meshkit.bench.systems;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.process.FreePorts;
@@ -84,17 +86,6 @@ class ContendersIT {
     }
 
     private static void untilDone(Attempt attempt) throws InterruptedException {
-        long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_S);
-        while (true) {
-            try {
-                attempt.start().get(1, TimeUnit.SECONDS);
-                return;
-            } catch (ExecutionException | TimeoutException e) {
-                assertThat(System.nanoTime() - untilNanos)
-                        .as("not within %d s: %s", WITHIN_S, e)
-                        .isNegative();
-                Thread.sleep(20);
-            }
-        }
+        Await.every(20).ignoreExceptionsMatching(e -> e instanceof ExecutionException || e instanceof TimeoutException).untilAsserted(() -> attempt.start().get(1, TimeUnit.SECONDS));
     }
 }

@@ -1,5 +1,9 @@
 package io.omnirelay.cli.console;
 
+import org.awaitility.core.ConditionTimeoutException;
+
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -150,13 +154,11 @@ final class Browser implements AutoCloseable {
 
     /** Waits until the condition holds in the page. */
     void await(String condition) throws InterruptedException {
-        long end = System.nanoTime() + Duration.ofMillis(PATIENCE_MS).toNanos();
-        while (!eval("Boolean(" + condition + ")").equals("true")) {
-            assertThat(System.nanoTime())
-                    .as("%s%nin: %s%ncomplaints: %s", condition, text(), complaints)
-                    .isLessThan(end);
-            Thread.sleep(50);
-        }
+        try {
+Await.every(50).atMost(Duration.ofMillis(PATIENCE_MS)).until(() -> eval("Boolean(" + condition + ")").equals("true"));
+} catch (ConditionTimeoutException e) {
+throw new AssertionError("%s%nin: %s%ncomplaints: %s".formatted(condition, text(), complaints), e);
+}
     }
 
     void awaitText(String part) throws InterruptedException {

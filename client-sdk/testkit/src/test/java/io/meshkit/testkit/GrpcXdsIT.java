@@ -1,5 +1,7 @@
 package io.meshkit.testkit;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.StringValue;
@@ -250,9 +252,7 @@ class GrpcXdsIT {
                             .withNodeId(id)
                             .withEndpoint("grpc", serve(id))
                             .withLeaseTtl(Duration.ofMinutes(1)))) {
-                while (!holder("s1").equals(owner.nodeId())) {
-                    Thread.sleep(20);
-                }
+                Await.every(20).until(() -> holder("s1").equals(owner.nodeId()));
                 assertThat(Stream.generate(() -> holder("s1")).limit(10)).containsOnly(id);
                 assertThat(holder("s2")).isEqualTo("UNAVAILABLE");
             }

@@ -1,5 +1,7 @@
 package io.meshkit.testkit;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,11 +79,6 @@ class ShardOwnerIT {
         }
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(20);
-        }
-    }
 
     private static Optional<ShardRoute> route(MeshKitClient client, OwnedShard shard) {
         return client.route("orders", shard.id());
@@ -98,9 +95,9 @@ class ShardOwnerIT {
                         Informer.rebalancePolicies(client, all).start()) {
             Told toldA = new Told();
             ShardOwner a = own(client, "a", toldA);
-            await(() -> a.shards().size() == SHARDS);
+            Await.every(20).until(() -> a.shards().size() == SHARDS);
             OwnedShard shard = toldA.got.take();
-            await(() -> route(client, shard).isPresent());
+            Await.every(20).until(() -> route(client, shard).isPresent());
             assertThat(route(client, shard)).hasValueSatisfying(route -> {
                 assertThat(route.nodeId()).isEqualTo("a");
                 assertThat(route.epoch()).isEqualTo(shard.epoch());
@@ -110,23 +107,23 @@ class ShardOwnerIT {
             client.shards().upsert(shard.record().toBuilder().setCapacityHint(2).build(), guarded);
 
             ShardOwner b = own(other, "b", new Told());
-            await(() -> workers.get("orders/b").isPresent());
+            Await.every(20).until(() -> workers.get("orders/b").isPresent());
             assertThat(client.workers().get("orders", "b"))
                     .isEqualTo(workers.get("orders/b").orElseThrow());
-            await(() -> policies.get("orders").isPresent());
+            Await.every(20).until(() -> policies.get("orders").isPresent());
             assertThat(client.rebalancing().status("orders"))
                     .singleElement()
                     .satisfies(status -> assertThat(status.getShards()).isEqualTo(SHARDS));
             a.close();
             assertThat(a.state()).isEqualTo(ShardOwner.State.CLOSED);
-            await(() -> b.shards().size() == SHARDS);
+            Await.every(20).until(() -> b.shards().size() == SHARDS);
             assertThat(toldA.lost).isEmpty();
             assertThat(shard.isOwned()).isFalse();
             assertThatThrownBy(() -> client.shards().upsert(shard.record(), guarded))
                     .isInstanceOfSatisfying(
                             RegistryException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN));
-            await(() ->
+            Await.every(20).until(() ->
                     route(client, shard).filter(to -> to.nodeId().equals("b")).isPresent());
             b.close();
         }
@@ -137,9 +134,9 @@ class ShardOwnerIT {
         createShards(client);
         Told told = new Told();
         try (ShardOwner owner = own(client, "a", told)) {
-            await(() -> owner.shards().size() == SHARDS);
+            Await.every(20).until(() -> owner.shards().size() == SHARDS);
             registry.advance(Duration.ofMinutes(2));
-            await(() -> told.got.size() >= 2 * SHARDS && owner.shards().size() == SHARDS);
+            Await.every(20).until(() -> told.got.size() >= 2 * SHARDS && owner.shards().size() == SHARDS);
         }
     }
 
@@ -151,7 +148,7 @@ class ShardOwnerIT {
                 ShardOwner billing = client.own("billing", new Told());
                 MeshKitClient other = registry.newClient()) {
             assertThat(orders.nodeId()).isEqualTo(billing.nodeId());
-            await(() -> orders.shards().size() == SHARDS && billing.state() == ShardOwner.State.WORKING);
+            Await.every(20).until(() -> orders.shards().size() == SHARDS && billing.state() == ShardOwner.State.WORKING);
             assertThat(client.router("orders").shardOf("customer-17"))
                     .isPresent()
                     .isEqualTo(other.router("orders").shardOf("customer-17"));

@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.injvm;
 
+import io.meshkit.testing.Await;
+
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
@@ -91,7 +93,7 @@ final class Clients implements AutoCloseable {
     /** Waits until so many more operations were acknowledged, or something else holds. */
     void awaitAcknowledged(long more, BooleanSupplier orElse) {
         long wanted = acknowledged.get() + more;
-        InJvmQuorum.await(
+        Await.until(
                 more + " more acknowledged operations", () -> acknowledged.get() >= wanted || orElse.getAsBoolean());
     }
 

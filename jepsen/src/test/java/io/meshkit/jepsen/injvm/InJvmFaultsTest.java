@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.injvm;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.jepsen.checker.Judgement;
@@ -91,7 +93,7 @@ class InJvmFaultsTest {
             RatisReplica leader = quorum.leader();
             // A leader holds log for a member that answered just now; nor may whoever leads later have it.
             long missed = leader.applied().index();
-            InJvmQuorum.await(
+            Await.until(
                     "the log that it misses to be dropped",
                     () -> quorum.all().stream()
                             .allMatch(replica -> replica.createSnapshot()
@@ -104,7 +106,7 @@ class InJvmFaultsTest {
                 return true;
             });
             quorum.start(behind);
-            InJvmQuorum.await("an install to be asked for", asked::get);
+            Await.until("an install to be asked for", asked::get);
             NodeId other = quorum.all().stream()
                     .map(RatisReplica::self)
                     .filter(node -> !node.equals(behind) && !node.equals(leader.self()))

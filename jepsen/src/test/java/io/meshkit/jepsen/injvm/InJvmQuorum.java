@@ -1,5 +1,7 @@
 package io.meshkit.jepsen.injvm;
 
+import io.meshkit.testing.Await;
+
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.process.FreePorts;
 import io.meshkit.raft.ApplyListener;
@@ -41,7 +43,6 @@ final class InJvmQuorum implements AutoCloseable {
     private static final int FIRST_PORT = 13_000;
 
     private static final int MEMBERS = 3;
-    private static final long AWAIT_SECONDS = 60;
 
     private final Path root;
     private final UUID clusterId = UUID.randomUUID();
@@ -131,7 +132,7 @@ final class InJvmQuorum implements AutoCloseable {
     /** The one that leads and is ready to. */
     RatisReplica leader() {
         List<RatisReplica> found = new ArrayList<>();
-        await("a ready leader", () -> {
+        Await.until("a ready leader", () -> {
             found.clear();
             all().stream().filter(each -> each.status().leaderReady()).forEach(found::add);
             return found.size() == 1;
@@ -142,21 +143,12 @@ final class InJvmQuorum implements AutoCloseable {
     /** Waits until every member has applied what is committed. */
     void awaitAllApplied() {
         long index = leader().status().committedIndex();
-        await(
+        Await.until(
                 "all members to apply " + index,
                 () -> running.size() == MEMBERS
                         && all().stream().allMatch(replica -> replica.applied().index() >= index));
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAIT_SECONDS);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("waited in vain for " + what);
-            }
-            Injections.pause(TimeUnit.MILLISECONDS.toNanos(5));
-        }
-    }
 
     @Override
     public void close() {

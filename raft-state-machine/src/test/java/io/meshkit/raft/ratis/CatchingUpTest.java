@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.RatisReplica;
@@ -48,10 +50,10 @@ class CatchingUpTest {
             quorum.holdFetches();
             quorum.start(away.self());
             Path fetch = quorum.directory(away.self()).resolve("db").resolve("fetch");
-            TestQuorum.await("the fetch to begin", () -> Files.exists(fetch));
+            Await.until("the fetch to begin", () -> Files.exists(fetch));
             quorum.handOver(second);
             quorum.releaseFetches();
-            TestQuorum.await("the fetch to end", () -> !quorum.fetches.isEmpty());
+            Await.until("the fetch to end", () -> !quorum.fetches.isEmpty());
             quorum.put("later");
             quorum.requireSameState();
             quorum.stop(away.self());

@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.RaftTimeouts;
@@ -80,7 +82,7 @@ class EarlyElectionTest {
 
         for (int broken = 1; broken <= 3; broken++) {
             int asked = quorum.asked.getOrDefault(cut.self(), 0);
-            TestQuorum.await("the broken stream to be asked about", () -> {
+            Await.until("the broken stream to be asked about", () -> {
                 // The appender makes a new stream at once: only now and then is the look in between.
                 leader.disconnect(cut.self());
                 return quorum.asked.getOrDefault(cut.self(), 0) > asked;
@@ -106,7 +108,7 @@ class EarlyElectionTest {
         quorum.probes.put(other.self(), member -> false);
 
         quorum.stop(leader.self());
-        TestQuorum.await(
+        Await.until(
                 "the follower to have asked several times", () -> quorum.asked.getOrDefault(follower.self(), 0) > 3);
 
         assertThat(elections()).isZero();

@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.RegistryStateMachine;
@@ -62,7 +64,7 @@ class FirstEntryTest {
                         .isEqualTo(-1);
                 assertThat(next.send(0, entry(11, "kept")).getResult()).isEqualTo(AppendResult.SUCCESS);
 
-                TestQuorum.await(
+                Await.until(
                         "the entry to be applied", () -> member.applied().index() == 0);
             }
             assertThat(member.applied().term()).isEqualTo(11);

@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.NodeId;
@@ -73,7 +75,7 @@ class LogPurgeTest {
     }
 
     private static void snapshotAndAwaitPurge(TestQuorum quorum, RatisReplica replica) {
-        TestQuorum.await("the log of " + replica.self() + " to shrink", () -> {
+        Await.until("the log of " + replica.self() + " to shrink", () -> {
             replica.createSnapshot().join();
             return logBytes(quorum, replica.self()) <= KEPT_BYTES + 3 * FILE_BYTES;
         });

@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -60,7 +62,7 @@ class LostDataTest {
 
             quorum.start(second);
             quorum.start(third);
-            TestQuorum.await("the old copy to be known", () -> !quorum.restarts.isEmpty());
+            Await.until("the old copy to be known", () -> !quorum.restarts.isEmpty());
             assertThat(quorum.restarts.getFirst()).contains("old copy");
             assertThat(quorum.all()).noneMatch(replica -> replica.status().leaderReady());
             assertThat(quorum.get(third).trouble()).isPresent();
@@ -95,7 +97,7 @@ class LostDataTest {
             RatisReplica back = quorum.start(config);
             assertThat(back.absentSince()).isPresent();
             quorum.change(now -> now.with(member));
-            TestQuorum.await("it to be a member again", () -> back.absentSince().isEmpty());
+            Await.until("it to be a member again", () -> back.absentSince().isEmpty());
             quorum.requireSameState();
 
             quorum.stop(quorum.all().stream()
@@ -112,7 +114,7 @@ class LostDataTest {
     }
 
     private static void awaitKnown(TestQuorum quorum, NodeId by, NodeId member) {
-        TestQuorum.await(by + " to know " + member, () -> {
+        Await.until(by + " to know " + member, () -> {
             try {
                 Incarnations shown = Incarnations.read(quorum.directory(member));
                 String known = Files.readString(quorum.directory(by).resolve("known-starts"));

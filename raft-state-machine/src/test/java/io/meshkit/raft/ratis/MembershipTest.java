@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -98,7 +100,7 @@ class MembershipTest {
         quorum.change(from -> from.without(leaving));
 
         assertThat(quorum.leader().membership().contains(leaving)).isFalse();
-        TestQuorum.await("the removed member to hear of it", () -> quorum.removed.contains(leaving));
+        Await.until("the removed member to hear of it", () -> quorum.removed.contains(leaving));
         quorum.stop(leaving);
         quorum.put("b");
         quorum.requireSameState();
@@ -152,11 +154,11 @@ class MembershipTest {
         AtomicBoolean running = new AtomicBoolean(true);
         AtomicLong written = new AtomicLong();
         List<Thread> writers = List.of(writer(running, written), writer(running, written));
-        TestQuorum.await("log to be dropped", () -> written.get() > 300);
+        Await.until("log to be dropped", () -> written.get() > 300);
 
         RatisReplica back = quorum.start(away);
         long atReturn = quorum.leader().applied().index();
-        TestQuorum.await("the member to follow under load", () -> back.applied().index() > atReturn + 500);
+        Await.until("the member to follow under load", () -> back.applied().index() > atReturn + 500);
         running.set(false);
         for (Thread writer : writers) {
             writer.join();
@@ -168,7 +170,7 @@ class MembershipTest {
         // Nobody is behind now: the log may go again.
         RatisReplica leader = quorum.leader();
         quorum.put("last");
-        TestQuorum.await("the snapshot to follow", () -> {
+        Await.until("the snapshot to follow", () -> {
             leader.createSnapshot().join();
             return leader.status().snapshotIndex() >= leader.applied().index() - 20;
         });

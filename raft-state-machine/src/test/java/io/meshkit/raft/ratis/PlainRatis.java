@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import io.meshkit.process.FreePorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -135,7 +137,7 @@ final class PlainRatis implements AutoCloseable {
 
     /** The ready leader among these. */
     RaftServer.Division leader(List<RaftServer.Division> among) {
-        TestQuorum.await("a ready leader", () -> among.stream().anyMatch(PlainRatis::leads));
+        Await.until("a ready leader", () -> among.stream().anyMatch(PlainRatis::leads));
         return among.stream().filter(PlainRatis::leads).findFirst().orElseThrow();
     }
 

@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.raft.Failures.failureOf;
 import static io.meshkit.raft.ratis.TestQuorum.DEADLINE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -111,7 +113,7 @@ class RatisReplicaTest {
     @Test
     void follower_refusesMutationsAndBarriersAndNamesTheLeader() {
         RatisReplica follower = quorum.follower();
-        TestQuorum.await(
+        Await.until(
                 "the follower to hear of the leader", () -> follower.leader().isPresent());
         for (CompletableFuture<?> refused :
                 List.of(follower.propose(TestState.set("a"), DEADLINE_MS), follower.readIndex(DEADLINE_MS))) {
@@ -209,7 +211,7 @@ class RatisReplicaTest {
     /** A leader keeps what a follower, as far as it knows, still needs: its first snapshot may cover less. */
     private void awaitSnapshotOfAll(int entries) {
         for (RatisReplica replica : quorum.all()) {
-            TestQuorum.await(
+            Await.until(
                     "a snapshot of all on " + replica.self(),
                     () -> replica.createSnapshot().join() >= entries);
         }

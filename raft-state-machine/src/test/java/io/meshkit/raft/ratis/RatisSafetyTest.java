@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.raft.Failures.failureOf;
 import static io.meshkit.raft.ratis.TestQuorum.DEADLINE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +60,7 @@ class RatisSafetyTest {
                             .count())
                     .isGreaterThanOrEqualTo(2);
             for (Map.Entry<Path, String> each : synced.entrySet()) {
-                TestQuorum.await("the newest term and vote to be synced", () -> {
+                Await.until("the newest term and vote to be synced", () -> {
                     try {
                         return synced.get(each.getKey()).equals(termAndVote(each.getKey()));
                     } catch (IOException e) {
@@ -78,7 +80,7 @@ class RatisSafetyTest {
             for (int member = 1; member <= 3; member++) {
                 quorum.start(TestQuorum.node(member));
             }
-            TestQuorum.await("the members to find out", () -> quorum.fatals.size() >= 2);
+            Await.until("the members to find out", () -> quorum.fatals.size() >= 2);
             assertThat(quorum.all()).noneMatch(replica -> replica.status().leaderReady());
         }
     }
@@ -91,7 +93,7 @@ class RatisSafetyTest {
             RatisReplica only = quorum.leader();
             long applied = only.applied().index();
             failureOf(only.propose(TestState.unknown(), 5_000));
-            TestQuorum.await(
+            Await.until(
                     "the member to halt",
                     () -> List.copyOf(quorum.fatals).stream()
                             .anyMatch(message -> message.contains("cannot be applied")));

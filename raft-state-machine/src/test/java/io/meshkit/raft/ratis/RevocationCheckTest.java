@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.raft.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -67,7 +69,7 @@ class RevocationCheckTest {
         others.forEach(other -> quorum.standings.get(other.self()).out(former.self()));
         others.forEach(other -> other.disconnect(former.self()));
 
-        TestQuorum.await(
+        Await.until(
                 "one of the others to lead, and the former leader to see that it does not",
                 () -> others.stream().anyMatch(other -> other.status().leaderReady())
                         && !former.status().leaderReady());

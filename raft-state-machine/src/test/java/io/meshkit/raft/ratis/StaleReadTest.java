@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.raft.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,7 +65,7 @@ class StaleReadTest {
             assertThat(failureOf(barrier.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_QUORUM);
 
             ratis.heal();
-            TestQuorum.await(
+            Await.until(
                     "the old leader to learn", () -> PlainRatis.value(old).equals("second"));
             assertThat(failureOf(barrier.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_LEADER);
             assertThat(barrier(ratis, next, executor).readIndex(DEADLINE_MS).get(10, TimeUnit.SECONDS))

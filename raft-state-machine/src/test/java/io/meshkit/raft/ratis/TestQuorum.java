@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
@@ -178,7 +180,7 @@ public final class TestQuorum implements AutoCloseable {
         for (Member member : members) {
             start(member.id());
         }
-        await(
+        Await.until(
                 "all members to have an entry",
                 () -> all().stream().allMatch(replica -> replica.status().logEndIndex() >= 0));
     }
@@ -254,7 +256,7 @@ public final class TestQuorum implements AutoCloseable {
     /** The leader that is ready to propose. */
     RatisReplica leader() {
         List<RatisReplica> found = new ArrayList<>();
-        await("a ready leader", () -> {
+        Await.until("a ready leader", () -> {
             found.clear();
             for (RatisReplica replica : running.values()) {
                 if (replica.status().leaderReady()) {
@@ -267,7 +269,7 @@ public final class TestQuorum implements AutoCloseable {
     }
 
     void awaitLinks(long count) {
-        await(count + " links", () -> leader().metrics().get("replica.links").longValue() == count);
+        Await.until(count + " links", () -> leader().metrics().get("replica.links").longValue() == count);
     }
 
     RatisReplica follower() {
@@ -302,8 +304,8 @@ public final class TestQuorum implements AutoCloseable {
     /** Lets the member lead; when it does, it is ready to. */
     void handOver(RatisReplica target) {
         // A busy machine may elect somebody else between the look and the request: then that one is asked.
-        await("a leader that hands over to " + target.self(), () -> handsOver(leader(), target));
-        await("the target to lead", () -> target.status().leaderReady());
+        Await.until("a leader that hands over to " + target.self(), () -> handsOver(leader(), target));
+        Await.until("the target to lead", () -> target.status().leaderReady());
     }
 
     /** False when the member has lost the leadership meanwhile. */
@@ -341,7 +343,7 @@ public final class TestQuorum implements AutoCloseable {
     /** Waits until all running members have applied the same index, and compares their whole states. */
     void requireSameState() {
         long index = leader().status().committedIndex();
-        await(
+        Await.until(
                 "all members to apply " + index,
                 () -> all().stream().allMatch(replica -> replica.applied().index() >= index));
         assertThat(all()).extracting(TestQuorum::dump).allMatch(dump(leader())::equals);
@@ -358,19 +360,6 @@ public final class TestQuorum implements AutoCloseable {
         return rows;
     }
 
-    static void await(String what, BooleanSupplier condition) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(AWAIT_SECONDS);
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new AssertionError("waited in vain for " + what);
-            }
-            try {
-                Thread.sleep(5);
-            } catch (InterruptedException e) {
-                throw new AssertionError("interrupted while waiting for " + what, e);
-            }
-        }
-    }
 
     @Override
     public void close() {

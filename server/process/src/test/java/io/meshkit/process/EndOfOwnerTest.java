@@ -1,5 +1,7 @@
 package io.meshkit.process;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
@@ -46,7 +48,7 @@ class EndOfOwnerTest {
     }
 
     private void awaitLastLine(String file, String line) throws InterruptedException {
-        Scripts.await(() -> NodeProcess.lastLines(directory.resolve(file), 1).equals(line));
+        Await.until(() -> NodeProcess.lastLines(directory.resolve(file), 1).equals(line));
     }
 
     private List<ProcessHandle> children() {

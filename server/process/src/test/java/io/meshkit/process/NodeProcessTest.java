@@ -1,5 +1,7 @@
 package io.meshkit.process;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -34,9 +36,7 @@ class NodeProcessTest {
         assertThat(process.pause()).isTrue();
         assertThat(process.isStopped()).isTrue();
         process.resume();
-        while (process.isStopped()) {
-            Thread.sleep(2);
-        }
+        Await.until(() -> !process.isStopped());
         assertThat(process.kill()).isTrue();
         assertThat(process.kill()).as("it has ended").isFalse();
     }
@@ -47,9 +47,7 @@ class NodeProcessTest {
         assertThat(process.stop(Duration.ofSeconds(50))).isTrue();
 
         start("trap '' TERM; echo deaf; while :; do sleep 1; done");
-        while (!process.lastLines(1).equals("deaf")) {
-            Thread.sleep(2);
-        }
+        Await.until(() -> process.lastLines(1).equals("deaf"));
         assertThat(process.stop(Duration.ofMillis(50))).isFalse();
         assertThat(process.isAlive()).isFalse();
     }

@@ -31,10 +31,4 @@ final class Scripts {
                 new NodeProcess.Spec(List.of("sh", "-c", script), directory, directory.resolve(id + ".log"), Map.of()));
     }
 
-    /** The test's timeout ends the wait. */
-    static void await(BooleanSupplier condition) throws InterruptedException {
-        while (!condition.getAsBoolean()) {
-            Thread.sleep(5);
-        }
-    }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.process;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
@@ -65,7 +67,7 @@ class SupervisedProcessTest {
     @Test
     void finishStop_killsAProcessThatIgnoresTheSignal() throws Exception {
         start("trap '' TERM; echo deaf; exec sleep 600");
-        Scripts.await(() -> node.lastLines(1).equals("deaf"));
+        Await.until(() -> node.lastLines(1).equals("deaf"));
 
         node.beginStop();
 

@@ -1,5 +1,7 @@
 package io.meshkit.server.clock;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -84,11 +86,6 @@ class NodeClockTest {
         }
     }
 
-    private static void await(Callable<Boolean> condition) throws Exception {
-        while (!condition.call()) {
-            Thread.sleep(20);
-        }
-    }
 
     /** Returns when the leader counts down the lease. */
     private long registerWithLease(String id, Duration ttl) {
@@ -119,11 +116,11 @@ class NodeClockTest {
         assertThat(remainingMinutes(lease)).isBetween(35L, 40L);
 
         quorum.advance(Duration.ofMinutes(41));
-        await(() -> status("silent") == PeerStatus.PEER_STATUS_SUSPECT);
-        await(() -> remainingMinutes(lease) > 0);
+        Await.until(() -> status("silent") == PeerStatus.PEER_STATUS_SUSPECT);
+        Await.until(() -> remainingMinutes(lease) > 0);
 
         quorum.advance(Duration.ofMinutes(11));
-        await(() -> status("silent") == PeerStatus.PEER_STATUS_LEFT);
+        Await.until(() -> status("silent") == PeerStatus.PEER_STATUS_LEFT);
     }
 
     @Test
@@ -195,7 +192,7 @@ class NodeClockTest {
 
         // The certificate is valid for a day, and due after 60 to 72 percent of that.
         quorum.advance(Duration.ofHours(18));
-        await(() -> !Pem.certificate(Files.readString(file)).equals(first));
+        Await.until(() -> !Pem.certificate(Files.readString(file)).equals(first));
 
         X509Certificate renewed = Pem.certificate(Files.readString(file));
         assertThat(Duration.between(
@@ -228,7 +225,7 @@ class NodeClockTest {
         // Age counts in log time, which moves with the next entry.
         register("new");
 
-        await(() -> oldestRevision() > old);
+        Await.until(() -> oldestRevision() > old);
         assertThat(oldestRevision()).isEqualTo(recent);
     }
 }

@@ -1,5 +1,7 @@
 package io.meshkit.server.internode;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.ServerCallStreamObserver;
@@ -106,11 +108,7 @@ class CheckpointSenderTest {
     /** What was sent lies in the directory until its sender has ended. */
     @AfterEach
     void close() throws Exception {
-        long start = System.nanoTime();
-        while (directory.resolve("sending").toFile().list().length > 0
-                && System.nanoTime() - start < TimeUnit.SECONDS.toNanos(30)) {
-            Thread.sleep(5);
-        }
+        Await.until(() -> directory.resolve("sending").toFile().list().length == 0);
         replica.close();
     }
 

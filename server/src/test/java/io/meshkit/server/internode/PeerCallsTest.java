@@ -1,5 +1,7 @@
 package io.meshkit.server.internode;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -254,16 +256,7 @@ class PeerCallsTest {
         assertThatThrownBy(() -> calls.fetchCheckpoint(SERVER, into)).isInstanceOf(FileAlreadyExistsException.class);
 
         assertThat(inTheWay).doesNotExist();
-        long start = System.nanoTime();
-        while (true) {
-            try {
-                calls.fetchCheckpoint(SERVER, into);
-                break;
-            } catch (IOException e) {
-                assertThat(System.nanoTime() - start).as("%s", e).isLessThan(TimeUnit.SECONDS.toNanos(30));
-                Thread.sleep(20);
-            }
-        }
+        Await.every(20).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> calls.fetchCheckpoint(SERVER, into));
         assertThat(into).isNotEmptyDirectory();
     }
 

@@ -1,5 +1,7 @@
 package io.meshkit.server.jwt;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -33,22 +35,13 @@ class JwtKeysTest {
         return new JwtKeys(this::fetch, () -> new JwtKeys.Limits(refreshMs, staleMs), metrics);
     }
 
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long end = System.nanoTime() + 30_000_000_000L;
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                throw new AssertionError("it did not come");
-            }
-            Thread.sleep(5);
-        }
-    }
 
     @Test
     void rotation_atTheInterval_newKeysCount() throws Exception {
         try (JwtKeys keys = keys(10, 0).start(true)) {
             assertThat(keys.current()).isEqualTo(FIRST);
             published = SECOND;
-            await(() -> keys.current().equals(SECOND));
+            Await.until(() -> keys.current().equals(SECOND));
         }
     }
 
@@ -57,13 +50,13 @@ class JwtKeysTest {
         try (JwtKeys keys = keys(10, 0).start(true)) {
             published = List.of();
             int before = fetches.get();
-            await(() -> fetches.get() > before + 2);
+            Await.until(() -> fetches.get() > before + 2);
             assertThat(keys.current()).isEqualTo(FIRST);
             assertThat(metrics.counter("meshkit_jwt_keys_fetched_total{result=\"failed\"}")
                             .getCount())
                     .isPositive();
             published = SECOND;
-            await(() -> keys.current().equals(SECOND));
+            Await.until(() -> keys.current().equals(SECOND));
         }
     }
 
@@ -71,7 +64,7 @@ class JwtKeysTest {
     void sourceAway_tooLong_noKeyCounts() throws Exception {
         try (JwtKeys keys = keys(1_000, 20).start(true)) {
             published = List.of();
-            await(() -> keys.current().isEmpty());
+            Await.until(() -> keys.current().isEmpty());
         }
     }
 
@@ -81,10 +74,10 @@ class JwtKeysTest {
         assertThatThrownBy(() -> keys(10, 0).start(true)).isInstanceOf(IOException.class);
         try (JwtKeys keys =
                 new JwtKeys(this::fetch, () -> new JwtKeys.Limits(10, 0), new MetricRegistry()).start(false)) {
-            await(() -> fetches.get() > 1);
+            Await.until(() -> fetches.get() > 1);
             assertThat(keys.current()).isEmpty();
             published = FIRST;
-            await(() -> keys.current().equals(FIRST));
+            Await.until(() -> keys.current().equals(FIRST));
         }
     }
 
@@ -100,8 +93,8 @@ class JwtKeysTest {
             keys.start(false);
             assertThat(keys.awaitAsked(1)).isFalse();
             turns.release(10);
-            await(() -> keys.current().equals(FIRST));
-            await(() -> !keys.awaitAsked(1));
+            Await.until(() -> keys.current().equals(FIRST));
+            Await.until(() -> !keys.awaitAsked(1));
             int before = fetches.get();
             for (int i = 0; i < 1_000; i++) {
                 keys.ask();
@@ -117,7 +110,7 @@ class JwtKeysTest {
             keys.ask();
             published = SECOND;
             keys.start(false);
-            await(() -> keys.current().equals(SECOND));
+            Await.until(() -> keys.current().equals(SECOND));
         }
         assertThat(fetches.get()).isBetween(1, 2);
     }

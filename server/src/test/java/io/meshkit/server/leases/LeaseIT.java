@@ -1,5 +1,7 @@
 package io.meshkit.server.leases;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -114,15 +116,6 @@ class LeaseIT {
         T at(String node);
     }
 
-    private static void await(String what, Callable<Boolean> holds) throws Exception {
-        long start = System.nanoTime();
-        while (!holds.call()) {
-            if (System.nanoTime() - start > LIMIT_NANOS) {
-                throw new AssertionError("not within 180 s: " + what);
-            }
-            Thread.sleep(50);
-        }
-    }
 
     private static long register(String id) throws InterruptedException {
         RegisterPeerRequest request = RegisterPeerRequest.newBuilder()
@@ -174,8 +167,8 @@ class LeaseIT {
 
     private static void leavesByItself(String id) throws Exception {
         register(id);
-        await(id + " is suspect", () -> status(id) != PeerStatus.PEER_STATUS_ALIVE);
-        await(id + " has left", () -> status(id) == PeerStatus.PEER_STATUS_LEFT);
+        Await.every(50).alias(id + " is suspect").until(() -> status(id) != PeerStatus.PEER_STATUS_ALIVE);
+        Await.every(50).alias(id + " has left").until(() -> status(id) == PeerStatus.PEER_STATUS_LEFT);
         List<PeerStatus> seen = new ArrayList<>();
         for (AuditEntry entry : journal()) {
             entry.getChangesList().stream()
@@ -226,9 +219,7 @@ class LeaseIT {
     private static void awaitKeptAliveAgain() throws Exception {
         long now = System.currentTimeMillis();
         for (long lease : kept.values()) {
-            await(
-                    "lease " + lease + " is kept alive",
-                    () -> keeper.kept(lease).stream().anyMatch(each -> each.sentMs() >= now));
+            Await.every(50).alias("lease " + lease + " is kept alive").until(() -> keeper.kept(lease).stream().anyMatch(each -> each.sentMs() >= now));
         }
     }
 
@@ -267,11 +258,11 @@ class LeaseIT {
             awaitKeptAliveAgain();
             long start = System.currentTimeMillis();
             // Longer than the TTL: by its own old clock, every lease is over when it wakes up.
-            await("the old leader's leases are over", () -> System.currentTimeMillis() - start > TTL_MS + 500);
+            Await.every(50).alias("the old leader's leases are over").until(() -> System.currentTimeMillis() - start > TTL_MS + 500);
         } finally {
             quorum.process(old).resume();
         }
-        await("the old leader knows the new term", () -> {
+        Await.every(50).alias("the old leader knows the new term").until(() -> {
             Optional<GetQuorumStatusResponse> status = quorum.status(old);
             return status.isPresent()
                     && status.get().getTerm() > term
@@ -307,8 +298,8 @@ class LeaseIT {
         write(a.getFencingToken());
 
         keeper.drop(a.getLeaseId());
-        await("b leads", () -> scope().getLeaderId().equals("b"));
-        await("b is told so", () -> keeper.newest(b.getLeaseId()).getFencingToken() > a.getFencingToken());
+        Await.every(50).alias("b leads").until(() -> scope().getLeaderId().equals("b"));
+        Await.every(50).alias("b is told so").until(() -> keeper.newest(b.getLeaseId()).getFencingToken() > a.getFencingToken());
         write(keeper.newest(b.getLeaseId()).getFencingToken());
         StatusRuntimeException refused =
                 catchThrowableOfType(StatusRuntimeException.class, () -> write(a.getFencingToken()));

@@ -1,5 +1,7 @@
 package io.meshkit.server.tracing;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
@@ -71,11 +73,7 @@ final class Collector implements AutoCloseable {
     }
 
     Received await(Predicate<Received> wanted) throws InterruptedException {
-        long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
-        while (received.stream().noneMatch(wanted)) {
-            assertThat(System.nanoTime()).as(() -> "not among " + received).isLessThan(end);
-            Thread.sleep(20);
-        }
+        Await.every(20).until(() -> received, all -> all.stream().anyMatch(wanted));
         return received.stream().filter(wanted).findFirst().orElseThrow();
     }
 

@@ -1,5 +1,7 @@
 package io.meshkit.server.tracing;
 
+import io.meshkit.testing.Await;
+
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -199,9 +201,7 @@ class TracingIT {
         try {
             assertThat(register(SPARE, ADMIN_TOKEN, "refused", traceparent(work())))
                     .isEqualTo(200);
-            while (!quorum.process(SPARE).output().contains("HTTP status code 403")) {
-                Thread.sleep(50);
-            }
+            Await.every(50).until(() -> quorum.process(SPARE).output().contains("HTTP status code 403"));
         } finally {
             collector.answerWith(200);
         }

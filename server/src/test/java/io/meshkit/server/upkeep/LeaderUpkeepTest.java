@@ -1,6 +1,7 @@
 package io.meshkit.server.upkeep;
 
-import static io.meshkit.server.upkeep.Await.await;
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -95,7 +96,7 @@ class LeaderUpkeepTest {
 
         try (LeaderUpkeep upkeep = upkeep()) {
             assertThat(upkeep).isNotNull();
-            await(() -> approvals() == 0);
+            Await.until(() -> approvals() == 0);
         }
     }
 
@@ -106,10 +107,10 @@ class LeaderUpkeepTest {
         try (LeaderUpkeep upkeep = upkeep()) {
             assertThat(upkeep).isNotNull();
             // The quorum's key is the one thing that is missing.
-            await(() -> replica.index() > before);
+            Await.until(() -> replica.index() > before);
             assertThat(approvals()).isEqualTo(6);
             pass(3_500);
-            await(() -> approvals() == 0);
+            Await.until(() -> approvals() == 0);
             // One for the key, and two for six approvals that went four at a time.
             assertThat(replica.index() - before).isEqualTo(3);
         }

@@ -1,6 +1,7 @@
 package io.meshkit.server.upkeep;
 
-import static io.meshkit.server.upkeep.Await.await;
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.Commands;
@@ -147,8 +148,8 @@ class RetentionTest {
             assertThat(upkeep).isNotNull();
             assertThat(hasKey()).isFalse();
             replica.elect(Optional.of(FakeReplica.SELF));
-            await(this::hasKey);
-            await(() -> oldest() == REVISIONS - 49);
+            Await.until(this::hasKey);
+            Await.until(() -> oldest() == REVISIONS - 49);
         }
         long before = bytes();
         assertThat(before).isPositive();

@@ -1,6 +1,7 @@
 package io.meshkit.server.watch;
 
-import static io.meshkit.server.watch.WatchFixture.await;
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.v1.DeregisterPeerRequest;
@@ -48,11 +49,11 @@ class WatchFormsTest {
         RecordingSink sink = node.watch(WatchRequest.newBuilder()
                 .setWatch(WatchOptions.newBuilder().setBatched(true))
                 .build());
-        await(sink::hasSynced);
+        Await.until(sink::hasSynced);
 
         node.register("a", "gateway");
 
-        await(() -> sink.changes().size() == 1);
+        Await.until(() -> sink.changes().size() == 1);
     }
 
     @Test
@@ -72,7 +73,7 @@ class WatchFormsTest {
         options.setStart(WatchStart.WATCH_START_REVISION).setFromRevision(1).setUntilSynced(true);
         RecordingSink sink =
                 node.watch(WatchPeersRequest.newBuilder().setWatch(options).build());
-        await(() -> sink.completed);
+        Await.until(() -> sink.completed);
         return sink;
     }
 }

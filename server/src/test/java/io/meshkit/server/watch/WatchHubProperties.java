@@ -1,5 +1,7 @@
 package io.meshkit.server.watch;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -146,7 +148,7 @@ class WatchHubProperties {
             for (Followed one : all) {
                 one.sink.ready = true;
                 one.sink.onReady.run();
-                WatchFixture.await(() -> one.sink.reached() >= node.revision());
+                Await.until(() -> one.sink.reached() >= node.revision());
                 assertThat(one.sink.failure).isNull();
             }
             List<AuditEntry> journal = node.journal();

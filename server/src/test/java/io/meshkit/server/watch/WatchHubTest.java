@@ -1,6 +1,7 @@
 package io.meshkit.server.watch;
 
-import static io.meshkit.server.watch.WatchFixture.await;
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -73,7 +74,7 @@ class WatchHubTest {
     @Test
     void denials_areNoEvent_andTheNextChangeComes() {
         RecordingSink sink = node.watch(from(WatchStart.WATCH_START_UNSPECIFIED));
-        await(sink::hasSynced);
+        Await.until(sink::hasSynced);
         RecordDenialsRequest denials = RecordDenialsRequest.newBuilder()
                 .addAttempts(DeniedAttempt.newBuilder()
                         .setActor("bob")
@@ -84,12 +85,12 @@ class WatchHubTest {
         node.mutate(denials);
         node.mutate(denials);
         node.register("after", "gateway");
-        await(() -> sink.reached() == 3);
+        Await.until(() -> sink.reached() == 3);
         assertThat(sink.revisions()).containsExactly(3L);
 
         // The journal is read as the ring is.
         RecordingSink late = node.watch(fromRevision(1));
-        await(() -> late.reached() == 3);
+        Await.until(() -> late.reached() == 3);
         assertThat(late.revisions()).containsExactly(3L);
     }
 
@@ -105,9 +106,9 @@ class WatchHubTest {
 
         WatchHub.Ticket place = node.hub.admit();
         RecordingSink sink = node.watch(fromRevision(1));
-        await(() -> sink.reached() == changes);
+        Await.until(() -> sink.reached() == changes);
         node.register("after", "worker");
-        await(() -> sink.reached() == changes + 1);
+        Await.until(() -> sink.reached() == changes + 1);
 
         assertThat(sink.revisions()).isEqualTo(revisions(1, changes + 1));
         assertThat(node.hub.feed().size()).isEqualTo(WatchHub.UNWATCHED_REVISIONS + 1);
@@ -120,9 +121,9 @@ class WatchHubTest {
         node.register("b", "worker");
 
         RecordingSink sink = node.watch(from(WatchStart.WATCH_START_UNSPECIFIED));
-        await(sink::hasSynced);
+        Await.until(sink::hasSynced);
         node.register("c", "worker");
-        await(() -> sink.reached() == 3);
+        Await.until(() -> sink.reached() == 3);
 
         assertThat(sink.received())
                 .extracting(WatchResponse::getEventCase)
@@ -155,7 +156,7 @@ class WatchHubTest {
         RecordingSink sink = node.watch(WatchPeersRequest.newBuilder()
                 .setWatch(WatchOptions.newBuilder().setUntilSynced(true))
                 .build());
-        await(() -> sink.completed);
+        Await.until(() -> sink.completed);
 
         assertThat(sink.received().stream()
                         .flatMap(message -> message.getState().getRecordsList().stream())
@@ -175,14 +176,14 @@ class WatchHubTest {
         RecordingSink sink = new RecordingSink();
         sink.limit = 2;
         node.watch(from(WatchStart.WATCH_START_UNSPECIFIED), sink);
-        await(() -> sink.received().size() == 2);
+        Await.until(() -> sink.received().size() == 2);
         node.register("p00000x", "worker");
         node.register("z", "worker");
         node.mutate(CordonPeerRequest.newBuilder().setId("p05999").build());
 
         assertThat(records(sink)).hasSizeBetween(1, 5_999);
         sink.limit = Integer.MAX_VALUE;
-        await(() -> sink.reached() == 6_003);
+        Await.until(() -> sink.reached() == 6_003);
 
         assertThat(records(sink))
                 .isEqualTo(IntStream.range(0, 6_000)
@@ -216,7 +217,7 @@ class WatchHubTest {
         node.mutate(
                 LabelPeerRequest.newBuilder().setId("a").putSet("tier", "tin").build());
         node.mutate(LabelPeerRequest.newBuilder().setId("a").putSet("x", "y").build());
-        await(() -> sink.revisions().equals(List.of(2L, 3L)));
+        Await.until(() -> sink.revisions().equals(List.of(2L, 3L)));
 
         assertThat(sink.changes())
                 .extracting(message -> message.getChange().getEvents(0).getType())
@@ -232,13 +233,13 @@ class WatchHubTest {
         for (int i = 0; i < 100; i++) {
             node.register("peer-" + i, "worker");
         }
-        await(() -> other.revisions().equals(revisions(1, 100)));
+        Await.until(() -> other.revisions().equals(revisions(1, 100)));
         assertThat(stalled.revisions()).isEmpty();
         assertThat(node.hub.feed().size()).isEqualTo(8);
         assertThat(node.hub.lagMax()).isEqualTo(100);
 
         stalled.ready = true;
-        await(() -> stalled.revisions().equals(revisions(1, 100)));
+        Await.until(() -> stalled.revisions().equals(revisions(1, 100)));
         assertThat(node.metrics.catchUps()).isPositive();
     }
 
@@ -248,7 +249,7 @@ class WatchHubTest {
         for (int i = 0; i < 20; i++) {
             node.register("peer-" + i, "worker");
         }
-        await(() -> first.reached() == 20);
+        Await.until(() -> first.reached() == 20);
 
         for (WatchResponse message : first.received()) {
             try (WatchFixture other = new WatchFixture(SMALL)) {
@@ -256,7 +257,7 @@ class WatchHubTest {
                     other.register("peer-" + i, "worker");
                 }
                 RecordingSink resumed = other.watch(resume(message.getResumeToken()));
-                await(() -> resumed.reached() == 25);
+                Await.until(() -> resumed.reached() == 25);
                 assertThat(resumed.revisions()).isEqualTo(revisions(message.getRevision() + 1, 25));
             }
         }
@@ -296,10 +297,10 @@ class WatchHubTest {
         assertThat(atStart.detail().getLowWatermarkRevision()).isEqualTo(31);
         assertThat(refusal(() -> node.watch(fromRevision(30))).code()).isEqualTo(ErrorCode.COMPACTED);
         RecordingSink kept = node.watch(fromRevision(31));
-        await(() -> kept.revisions().equals(revisions(31, 50)));
+        Await.until(() -> kept.revisions().equals(revisions(31, 50)));
 
         stalled.ready = true;
-        await(() -> stalled.failure != null);
+        Await.until(() -> stalled.failure != null);
         assertThat(stalled.failure.code()).isEqualTo(ErrorCode.COMPACTED);
         assertThat(stalled.failure.detail().getLowWatermarkRevision()).isEqualTo(31);
         assertThat(stalled.revisions()).isEmpty();
@@ -311,7 +312,7 @@ class WatchHubTest {
         assertThat(refusal(() -> node.watch(fromRevision(3))).code()).isEqualTo(ErrorCode.INVALID_REQUEST);
         RecordingSink next = node.watch(fromRevision(2));
         node.register("b", "worker");
-        await(() -> next.revisions().equals(List.of(2L)));
+        Await.until(() -> next.revisions().equals(List.of(2L)));
     }
 
     @Test
@@ -343,18 +344,18 @@ class WatchHubTest {
         }
         List<Long> all = revisions(1, changes);
         for (RecordingSink sink : reading) {
-            await(() -> sink.reached() == changes);
+            Await.until(() -> sink.reached() == changes);
             assertThat(sink.revisions()).isEqualTo(all);
         }
         assertThat(stalled).allSatisfy(sink -> assertThat(sink.changes()).isEmpty());
         assertThat(node.hub.feed().size()).isEqualTo(SMALL.bufferRevisionsMax());
 
         RecordingSink resumed = node.watch(resume(stalled.getFirst().token()));
-        await(() -> resumed.reached() == changes);
+        Await.until(() -> resumed.reached() == changes);
         assertThat(resumed.revisions()).isEqualTo(all);
         stalled.forEach(sink -> sink.ready = true);
         for (RecordingSink sink : stalled) {
-            await(() -> sink.reached() == changes);
+            Await.until(() -> sink.reached() == changes);
             assertThat(sink.revisions()).isEqualTo(all);
         }
     }
@@ -368,7 +369,7 @@ class WatchHubTest {
                 .build());
         node.register("a", "worker");
         // The watch may have begun after the change: then what comes first says that it is in sync.
-        await(() -> !sink.received().isEmpty()
+        Await.until(() -> !sink.received().isEmpty()
                 && sink.received().getLast().hasBookmark()
                 && sink.received().getLast().getBookmark().getNodeRevision() == 1);
 
@@ -385,7 +386,7 @@ class WatchHubTest {
         sink.ready = false;
         sink.revoked = RegistryException.of(ErrorCode.FORBIDDEN, "revoked", "");
 
-        await(() -> sink.failure != null);
+        Await.until(() -> sink.failure != null);
         assertThat(sink.failure.code()).isEqualTo(ErrorCode.FORBIDDEN);
     }
 
@@ -393,17 +394,17 @@ class WatchHubTest {
     void replacedState_isFollowedFromTheJournal() {
         RecordingSink sink = node.watch(from(WatchStart.WATCH_START_NOW));
         node.register("a", "worker");
-        await(() -> sink.reached() == 1);
+        Await.until(() -> sink.reached() == 1);
         // Entries that a snapshot brings are not announced.
         node.replica.listen(ApplyListener.NONE);
         node.register("b", "worker");
         node.register("c", "worker");
         node.replica.listen(node.hub);
         node.hub.replaced(9);
-        await(() -> sink.reached() == 3);
+        Await.until(() -> sink.reached() == 3);
         node.register("d", "worker");
 
-        await(() -> sink.revisions().equals(revisions(1, 4)));
+        Await.until(() -> sink.revisions().equals(revisions(1, 4)));
     }
 
     @Test

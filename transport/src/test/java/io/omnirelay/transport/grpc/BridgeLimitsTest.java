@@ -1,5 +1,7 @@
 package io.omnirelay.transport.grpc;
 
+import io.meshkit.testing.Await;
+
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -12,7 +14,6 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.test.v1.BehaveRequest;
 import io.omnirelay.test.v1.BehaveResponse;
 import io.omnirelay.test.v1.LibraryServiceGrpc;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TestPki;

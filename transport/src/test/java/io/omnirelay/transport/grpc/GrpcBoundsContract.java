@@ -1,5 +1,7 @@
 package io.omnirelay.transport.grpc;
 
+import io.meshkit.testing.Await;
+
 import static io.omnirelay.transport.grpc.InteropFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,7 +21,6 @@ import io.omnirelay.test.v1.StreamingInputRequest;
 import io.omnirelay.test.v1.StreamingInputResponse;
 import io.omnirelay.test.v1.StreamingOutputRequest;
 import io.omnirelay.test.v1.StreamingOutputResponse;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.Bystander;
 import io.omnirelay.transport.TestPki;
 import java.util.concurrent.BlockingQueue;

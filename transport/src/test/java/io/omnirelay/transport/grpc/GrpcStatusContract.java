@@ -1,5 +1,7 @@
 package io.omnirelay.transport.grpc;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +19,6 @@ import io.omnirelay.test.v1.SimpleRequest;
 import io.omnirelay.test.v1.StreamingOutputRequest;
 import io.omnirelay.test.v1.StreamingOutputResponse;
 import io.omnirelay.test.v1.UnknownServiceGrpc;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.TestPki;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;

@@ -1,5 +1,7 @@
 package io.omnirelay.transport.http3;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -13,7 +15,6 @@ import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.InteropServiceGrpc.InteropServiceBlockingStub;
 import io.omnirelay.test.v1.SimpleRequest;
 import io.omnirelay.test.v1.SimpleResponse;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.UnusedPort;

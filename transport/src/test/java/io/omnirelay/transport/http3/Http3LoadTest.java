@@ -1,5 +1,7 @@
 package io.omnirelay.transport.http3;
 
+import io.meshkit.testing.Await;
+
 import static io.omnirelay.transport.http3.RawHttp3.head;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -14,7 +16,6 @@ import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.LibraryServiceGrpc;
 import io.omnirelay.test.v1.StreamingOutputRequest;
 import io.omnirelay.test.v1.StreamingOutputResponse;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportEvents.RequestSummary;
@@ -79,7 +80,7 @@ class Http3LoadTest {
                 }
             }
             // Every one is on the server at the same time, and none has been answered.
-            Await.until(PATIENCE_NANOS, () -> library.waiting.get() == connections * streams);
+            Await.until(() -> library.waiting.get() == connections * streams);
             assertThat(library.connections.stream().filter("opened http3"::equals))
                     .hasSize(connections);
             assertThat(answers).noneMatch(CompletableFuture::isDone);
@@ -91,7 +92,6 @@ class Http3LoadTest {
             }
             channels.forEach(Http3Channel::shutdownNow);
             Await.until(
-                    PATIENCE_NANOS,
                     () -> library.connections.stream()
                                     .filter("closed http3"::equals)
                                     .count()
@@ -130,7 +130,7 @@ class Http3LoadTest {
                 RawHttp3 client = new RawHttp3(library.server.httpsPort())) {
             client.sendAndNeverRead(head("GET", "/library/books:watch?count=" + EVENTS + "&then=never"));
 
-            Await.until(PATIENCE_NANOS, () -> !library.summaries.isEmpty());
+            Await.until(() -> !library.summaries.isEmpty());
             RequestSummary summary = library.summaries.peek();
             // What waits here, what the caller's window holds, and what the congestion window has in flight.
             assertThat(summary.responseBytes()).isLessThan(unsentMax + RawHttp3.STREAM_WINDOW_BYTES + (1 << 20));

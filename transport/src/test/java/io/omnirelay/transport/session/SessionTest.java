@@ -1,5 +1,7 @@
 package io.omnirelay.transport.session;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -22,7 +24,6 @@ import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.SimpleRequest;
 import io.omnirelay.test.v1.SimpleResponse;
 import io.omnirelay.test.v1.StreamingOutputRequest;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;

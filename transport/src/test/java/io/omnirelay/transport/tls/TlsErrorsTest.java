@@ -1,5 +1,7 @@
 package io.omnirelay.transport.tls;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -10,7 +12,6 @@ import io.meshkit.api.RegistryException;
 import io.omnirelay.pki.TestAuthority;
 import io.omnirelay.test.v1.BehaveRequest;
 import io.omnirelay.test.v1.LibraryServiceGrpc;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.ClientCertificates;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.LibraryFixture;

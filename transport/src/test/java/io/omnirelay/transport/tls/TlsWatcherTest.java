@@ -1,10 +1,11 @@
 package io.omnirelay.transport.tls;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnirelay.pki.Credential;
 import io.omnirelay.pki.TestAuthority;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.ServerTls;
 import java.nio.file.Files;
 import java.nio.file.Path;

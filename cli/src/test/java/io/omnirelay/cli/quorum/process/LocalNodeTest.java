@@ -1,5 +1,7 @@
 package io.omnirelay.cli.quorum.process;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -65,9 +67,7 @@ class LocalNodeTest {
 
     private void startAndAwaitEnd(QuorumView view, String script) throws Exception {
         start(view, script);
-        while (node.runs()) {
-            Thread.sleep(10);
-        }
+        Await.until(() -> !node.runs());
     }
 
     /** Node-1 leads a quorum of itself and, if so, the node. */

@@ -1,5 +1,7 @@
 package io.omnirelay.transport.client.http3;
 
+import io.meshkit.testing.Await;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +11,6 @@ import io.omnirelay.test.v1.InteropEmpty;
 import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.SimpleRequest;
 import io.omnirelay.test.v1.SimpleResponse;
-import io.omnirelay.transport.Await;
 import io.omnirelay.transport.Heartbeat;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportLimits;
