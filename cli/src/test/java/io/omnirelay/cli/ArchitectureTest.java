@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
@@ -12,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.omnirelay.cli.common.GlobalOptions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -25,14 +27,18 @@ import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -98,6 +104,7 @@ class ArchitectureTest {
                                     "io.omnirelay.session.v1..",
                                     "io.omnirelay.pki"))),
             new Layer("io.meshkit.process"),
+            new Layer("io.meshkit.report"),
             new Layer("io.meshkit.probes", contract()),
             new Layer(
                     "io.omnirelay.cli",
@@ -107,6 +114,7 @@ class ArchitectureTest {
                                     "io.meshkit.probes",
                                     "io.meshkit.jepsen..",
                                     "io.meshkit.process",
+                                    "io.meshkit.report",
                                     "io.omnirelay.transport..",
                                     "io.omnirelay.pki"))),
             new Layer(
@@ -115,6 +123,7 @@ class ArchitectureTest {
                             .or(resideInAnyPackage(
                                     "io.meshkit.client..",
                                     "io.meshkit.process",
+                                    "io.meshkit.report",
                                     "io.omnirelay.transport..",
                                     // It makes the certificates of nodes that join.
                                     "io.omnirelay.pki",
@@ -127,6 +136,7 @@ class ArchitectureTest {
                             .or(resideInAnyPackage(
                                     "io.meshkit.client..",
                                     "io.meshkit.process",
+                                    "io.meshkit.report",
                                     "io.omnirelay.transport..",
                                     "io.meshkit.storage..",
                                     "io.meshkit.domain.."))));
@@ -294,6 +304,58 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage("io.meshkit.jepsen..", "io.omnirelay.cli.chaos")
                 .check(CLASSES);
+    }
+
+    @Test
+    void operations_knowNeitherPicocliNorTheCommands() {
+        noClasses()
+                .that()
+                .resideInAPackage("io.omnirelay.cli.ops..")
+                .should()
+                .dependOnClassesThat(
+                        resideInAnyPackage("picocli..", "io.omnirelay.cli.mesh..", "io.omnirelay.cli.quorum..")
+                                .or(belongToAnyOf(GlobalOptions.class)))
+                .check(CLASSES);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "io.omnirelay.cli.common, io.omnirelay.cli.mesh.. io.omnirelay.cli.quorum.. io.omnirelay.cli.ops..",
+        "io.omnirelay.cli.quorum.files, picocli.. io.omnirelay.cli.quorum io.omnirelay.cli.quorum.process",
+        "io.omnirelay.cli.quorum.process, picocli.. io.omnirelay.cli.quorum",
+        "io.meshkit.domain.rows, io.meshkit.domain.kernel io.meshkit.domain.validation",
+        "io.meshkit.domain.validation, io.meshkit.domain.kernel io.meshkit.domain.rows",
+        "io.meshkit.server.config, io.meshkit.server.jwt",
+        "io.meshkit.server.access, io.meshkit.server.reload",
+        "io.meshkit.server.lifecycle, io.meshkit.server.wiring io.meshkit.server.memory io.meshkit.server.systemd",
+        "io.meshkit.server.wiring, io.meshkit.server io.meshkit.server.memory io.meshkit.server.systemd"
+    })
+    void lowerPackage_importsNothingAboveIt(String lower, String above) {
+        noClasses()
+                .that()
+                .resideInAPackage(lower)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(above.split(" "))
+                .check(CLASSES);
+    }
+
+    @Test
+    void meshCommands_haveNoCyclesBetweenTheirPackages() {
+        slices().matching("io.omnirelay.cli.(**)")
+                .should()
+                .beFreeOfCycles()
+                .check(CLASSES.that(resideInAPackage("io.omnirelay.cli.mesh..")));
+    }
+
+    /** The public package of the SDK is released, and cannot be split. */
+    @Test
+    void noPackage_hasMoreThanFortyFiles() {
+        Map<String, Long> files = CLASSES.stream()
+                .filter(c -> c.isTopLevelClass() && !GENERATED.test(c) && !ofJmh(c))
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, TreeMap::new, Collectors.counting()));
+        files.remove("io.meshkit.client");
+        assertThat(files).allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(40));
     }
 
     @Test

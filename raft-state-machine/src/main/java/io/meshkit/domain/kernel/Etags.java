@@ -6,14 +6,10 @@ import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Optimistic concurrency: a record's etag is its last revision in quotes. */
 public final class Etags {
-    /** A revision without leading zeros, below 2^53 and so within 16 digits. */
-    private static final Pattern ETAG = Pattern.compile("\"[1-9][0-9]{0,15}\"");
-
     private Etags() {}
 
     public static String of(RecordMeta meta) {
@@ -23,11 +19,6 @@ public final class Etags {
     /** The etag of a record that was last written at that revision. */
     public static String of(long modRevision) {
         return "\"" + modRevision + "\"";
-    }
-
-    /** Whether the text is a valid value for if_match or if_none_match. */
-    public static boolean isCondition(String ifMatch) {
-        return ifMatch.isEmpty() || ifMatch.equals("*") || ETAG.matcher(ifMatch).matches();
     }
 
     /** Whether the options require the record to exist. */

@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Duration;
 import com.google.protobuf.ProtocolMessageEnum;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.kernel.Etags;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RecordMeta;
@@ -22,6 +21,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Field names are those of the JSON form. Thread: one.
  */
 public final class Check {
+    /** A revision without leading zeros, below 2^53 and so within 16 digits. */
+    private static final Pattern ETAG = Pattern.compile("\"[1-9][0-9]{0,15}\"");
+
     private static final int SHA256_BYTES = 32;
 
     private static final int ID_LENGTH_MAX = 128;
@@ -244,12 +246,12 @@ public final class Check {
         bytesAtMost(DomainLimits.REASON_BYTES_MAX, options.getReason(), "options.reason", "bytes");
         text("options.changeTicket", options.getChangeTicket(), DomainLimits.CHANGE_TICKET_BYTES_MAX);
         that(
-                Etags.isCondition(options.getIfMatch()),
+                isCondition(options.getIfMatch()),
                 "options.ifMatch",
                 "not an etag: " + shown(options.getIfMatch()),
                 "the record's etag with its quotes, for example \"42\", or *");
         that(
-                Etags.isCondition(options.getIfNoneMatch()),
+                isCondition(options.getIfNoneMatch()),
                 "options.ifNoneMatch",
                 "not an etag: " + shown(options.getIfNoneMatch()),
                 "* to create only, or an etag with its quotes");
@@ -389,5 +391,10 @@ public final class Check {
         int max = 64;
         String cut = value.length() <= max ? value : value.substring(0, max) + "…";
         return "'" + cut + "'";
+    }
+
+    /** Whether the text is a valid value for if_match or if_none_match. */
+    private static boolean isCondition(String ifMatch) {
+        return ifMatch.isEmpty() || ifMatch.equals("*") || ETAG.matcher(ifMatch).matches();
     }
 }

@@ -1,12 +1,11 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
+import io.meshkit.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;

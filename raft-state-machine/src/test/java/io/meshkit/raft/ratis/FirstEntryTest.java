@@ -1,7 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.RegistryStateMachine;
@@ -13,6 +11,7 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestState;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.LogEntry;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,8 +63,7 @@ class FirstEntryTest {
                         .isEqualTo(-1);
                 assertThat(next.send(0, entry(11, "kept")).getResult()).isEqualTo(AppendResult.SUCCESS);
 
-                Await.until(
-                        "the entry to be applied", () -> member.applied().index() == 0);
+                Await.until("the entry to be applied", () -> member.applied().index() == 0);
             }
             assertThat(member.applied().term()).isEqualTo(11);
             try (StoreSnapshot state = member.snapshot()) {

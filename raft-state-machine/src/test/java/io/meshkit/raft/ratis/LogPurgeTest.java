@@ -1,12 +1,11 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
+import io.meshkit.testing.Await;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;

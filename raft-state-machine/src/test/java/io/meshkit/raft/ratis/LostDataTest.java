@@ -1,7 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,7 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

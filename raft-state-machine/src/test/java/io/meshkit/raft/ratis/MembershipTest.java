@@ -1,7 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -11,6 +9,7 @@ import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
+import io.meshkit.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -1,8 +1,7 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import io.meshkit.process.FreePorts;
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.raft.Failures.failureOf;
 import static io.meshkit.raft.ratis.TestQuorum.DEADLINE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -14,6 +12,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestState;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CommandOutcome;
 import java.nio.file.Path;
 import java.time.Duration;

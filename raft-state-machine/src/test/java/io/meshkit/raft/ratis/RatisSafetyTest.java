@@ -1,7 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.raft.Failures.failureOf;
 import static io.meshkit.raft.ratis.TestQuorum.DEADLINE_MS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +13,7 @@ import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.TestState;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

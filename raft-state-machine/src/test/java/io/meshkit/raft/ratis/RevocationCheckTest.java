@@ -1,13 +1,12 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.raft.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestState;
+import io.meshkit.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

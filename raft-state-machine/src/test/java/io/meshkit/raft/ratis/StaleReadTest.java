@@ -1,7 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.raft.Failures.failureOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +7,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
 import io.meshkit.raft.reads.ReadBarrier;
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,8 +64,7 @@ class StaleReadTest {
             assertThat(failureOf(barrier.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_QUORUM);
 
             ratis.heal();
-            Await.until(
-                    "the old leader to learn", () -> PlainRatis.value(old).equals("second"));
+            Await.until("the old leader to learn", () -> PlainRatis.value(old).equals("second"));
             assertThat(failureOf(barrier.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_LEADER);
             assertThat(barrier(ratis, next, executor).readIndex(DEADLINE_MS).get(10, TimeUnit.SECONDS))
                     .isPositive();

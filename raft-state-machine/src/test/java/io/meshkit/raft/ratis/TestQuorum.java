@@ -1,7 +1,5 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
@@ -31,6 +29,7 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.rocksdb.RocksDbStore;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ErrorDetail.Applied;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +49,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -269,7 +267,8 @@ public final class TestQuorum implements AutoCloseable {
     }
 
     void awaitLinks(long count) {
-        Await.until(count + " links", () -> leader().metrics().get("replica.links").longValue() == count);
+        Await.until(
+                count + " links", () -> leader().metrics().get("replica.links").longValue() == count);
     }
 
     RatisReplica follower() {
@@ -359,7 +358,6 @@ public final class TestQuorum implements AutoCloseable {
         }
         return rows;
     }
-
 
     @Override
     public void close() {
