@@ -1,9 +1,8 @@
 package io.omnirelay.cli;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -11,7 +10,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -107,7 +105,9 @@ class AccessIT {
 
     /** The node writes it down after a while. */
     private void awaitUsed(String principal) throws InterruptedException {
-        Await.every(500).untilAsserted(() -> assertThat(cli.ok("mesh", "access", "show", principal, "--json")).contains("lastUsedAt"));
+        Await.every(500)
+                .untilAsserted(() -> assertThat(cli.ok("mesh", "access", "show", principal, "--json"))
+                        .contains("lastUsedAt"));
     }
 
     @Test

@@ -1,7 +1,5 @@
 package io.omnirelay.cli;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -15,6 +13,7 @@ import io.meshkit.client.ServiceRegistration;
 import io.meshkit.client.ShardHandler;
 import io.meshkit.client.ShardOwner;
 import io.meshkit.client.ShardOwnerOptions;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.DiscoveryServiceGrpc;
@@ -132,7 +131,9 @@ class ApplicationAccessIT {
                     ShardOwnerOptions.DEFAULT.withLeaseTtl(TTL).withEndpoint("grpc", address);
             try (ShardOwner owner = client.own(
                     "orders", new Idle(), client == worker ? options.withStateListener(states::add) : options)) {
-                Await.every(50).alias("it owns all shards").until(() -> owner.shards().size() == 300);
+                Await.every(50)
+                        .alias("it owns all shards")
+                        .until(() -> owner.shards().size() == 300);
                 Worker registered = client.workers()
                         .list(ListWorkersRequest.newBuilder()
                                 .setNamespace("orders")
@@ -148,12 +149,16 @@ class ApplicationAccessIT {
                                         .getLease()
                                         .getId())
                                 .build());
-                Await.every(50).alias("the route leads to it").until(() -> client.route("orders", "key")
+                Await.every(50)
+                        .alias("the route leads to it")
+                        .until(() -> client.route("orders", "key")
                                 .flatMap(route -> route.address("grpc"))
                                 .equals(Optional.of(address)));
             }
         }
-        Await.every(50).alias("the listener has heard of the end").until(() -> states.contains(ShardOwner.State.CLOSED));
+        Await.every(50)
+                .alias("the listener has heard of the end")
+                .until(() -> states.contains(ShardOwner.State.CLOSED));
         assertThat(states).containsExactly(ShardOwner.State.WORKING, ShardOwner.State.CLOSING, ShardOwner.State.CLOSED);
 
         // Denials are recorded in order, so any earlier one is there when this one is.
@@ -162,7 +167,9 @@ class ApplicationAccessIT {
         }
         try (MeshKitClient admin = MeshKitClient.open(ClientContext.load(directory.resolve("quorum")))) {
             for (String principal : List.of("orders-worker", "orders-team")) {
-                Await.every(50).alias("the denial is recorded").until(() -> !deniedVerbs(admin, principal).isEmpty());
+                Await.every(50)
+                        .alias("the denial is recorded")
+                        .until(() -> !deniedVerbs(admin, principal).isEmpty());
                 assertThat(deniedVerbs(admin, principal)).containsOnly("GetConfig");
             }
         }
@@ -229,7 +236,9 @@ class ApplicationAccessIT {
                         .start()) {
             assertThat(paying.awaitRegistered(PATIENCE) && selling.awaitRegistered(PATIENCE))
                     .isTrue();
-            Await.every(50).alias("the shop sees the payments").until(() -> called.get("payments-1").isPresent());
+            Await.every(50)
+                    .alias("the shop sees the payments")
+                    .until(() -> called.get("payments-1").isPresent());
             assertThat(payments.peers().get("shop-1").getRole()).isEqualTo("shop");
             assertThat(shop.call(
                                     DiscoveryServiceGrpc.getResolveServiceMethod(),
@@ -275,10 +284,14 @@ class ApplicationAccessIT {
             assertThat(registration.awaitRegistered(PATIENCE)).isTrue();
 
             cli.ok("mesh", "access", "end", "ledger", "--yes");
-            Await.every(50).alias("it is refused").until(() -> registration.state() == ServiceRegistration.State.REFUSED);
+            Await.every(50)
+                    .alias("it is refused")
+                    .until(() -> registration.state() == ServiceRegistration.State.REFUSED);
 
             grant("ledger", "--as service --role ledger");
-            Await.every(50).alias("it is registered again").until(() -> registration.state() == ServiceRegistration.State.REGISTERED);
+            Await.every(50)
+                    .alias("it is registered again")
+                    .until(() -> registration.state() == ServiceRegistration.State.REGISTERED);
         }
     }
 }

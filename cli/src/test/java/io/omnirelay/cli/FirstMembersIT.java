@@ -1,12 +1,11 @@
 package io.omnirelay.cli;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
@@ -123,8 +122,12 @@ class FirstMembersIT {
         AtomicBoolean enough = new AtomicBoolean();
         Thread caller = Thread.ofPlatform().start(() -> call(enough, calls, failures));
         try {
-            Await.every(50).alias("every first member has a certificate of the registry, for both ports").until(this::allRenewed);
-            Await.every(50).alias("the first ones have ended").until(() -> Instant.now().isAfter(end.plusSeconds(2)));
+            Await.every(50)
+                    .alias("every first member has a certificate of the registry, for both ports")
+                    .until(this::allRenewed);
+            Await.every(50)
+                    .alias("the first ones have ended")
+                    .until(() -> Instant.now().isAfter(end.plusSeconds(2)));
             int before = calls.get();
             Await.every(50).alias("clients go on").until(() -> calls.get() > before + 20);
         } finally {

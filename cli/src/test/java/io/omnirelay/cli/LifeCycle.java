@@ -1,7 +1,5 @@
 package io.omnirelay.cli;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Struct;
@@ -12,6 +10,7 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.EmbeddedNode;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.ConfigDocument;

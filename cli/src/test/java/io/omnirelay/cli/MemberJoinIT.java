@@ -1,7 +1,5 @@
 package io.omnirelay.cli;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -12,6 +10,7 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.omnirelay.pki.PeerIdentity;
@@ -29,7 +28,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -105,7 +103,6 @@ class MemberJoinIT {
         assertThat(result.err()).contains(words);
     }
 
-
     @Test
     void memberJoinsByAToken_votes_renews_andIsOutForEverWhenItIsRevoked() throws Exception {
         Path token = issue(
@@ -137,7 +134,9 @@ class MemberJoinIT {
         start();
         Await.every(100).alias("node-4 is added").until(() -> add().exitCode() == 0);
         Path context = context("node-1", "node-2", "node-3", "node-4");
-        Await.every(100).alias("node-4 is ready").until(() -> cli.run("mesh", "whoami", "--context", context.toString(), "--node", "node-4")
+        Await.every(100)
+                .alias("node-4 is ready")
+                .until(() -> cli.run("mesh", "whoami", "--context", context.toString(), "--node", "node-4")
                                 .exitCode()
                         == 0);
         assertThat(cli.ok("quorum", "members", "list")).contains("node-4").contains("ready");
@@ -178,15 +177,23 @@ class MemberJoinIT {
         cli.ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "node/node-4", "--yes", "--reason", "stolen");
 
         cli.ok("mesh", "peers", "register", "p-3", "--role", "gateway");
-        Await.every(100).alias("the leader hears nothing of it").until(() -> row("node-4").contains(" silent "));
-        Await.every(100).alias("the three have the same state").until(() -> sameState(quorum().resolve("client.yaml"), 3));
+        Await.every(100)
+                .alias("the leader hears nothing of it")
+                .until(() -> row("node-4").contains(" silent "));
+        Await.every(100)
+                .alias("the three have the same state")
+                .until(() -> sameState(quorum().resolve("client.yaml"), 3));
         assertThat(local("node-1", "p-3", context).exitCode()).isZero();
         assertThat(local("node-4", "p-2", context).exitCode())
                 .as("it answers from what it has")
                 .isZero();
         refused(local("node-4", "p-3", context), ErrorCode.NOT_FOUND.exitCode(), "p-3");
-        Await.every(100).alias("its certificate opens no Raft port").until(() -> raftPort(leader).equals("refused"));
-        Await.every(100).alias("one of the others leads").until(() -> List.of("node-1", "node-2", "node-3").contains(leader()));
+        Await.every(100)
+                .alias("its certificate opens no Raft port")
+                .until(() -> raftPort(leader).equals("refused"));
+        Await.every(100)
+                .alias("one of the others leads")
+                .until(() -> List.of("node-1", "node-2", "node-3").contains(leader()));
         refused(
                 cli.run("mesh", "bootstrap", "issue-token", "--member", "node-4", "--host", "h"),
                 ErrorCode.ALREADY_EXISTS.exitCode(),

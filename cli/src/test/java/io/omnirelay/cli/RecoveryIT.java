@@ -1,7 +1,5 @@
 package io.omnirelay.cli;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.ChannelCredentials;
@@ -20,6 +18,7 @@ import io.meshkit.client.ShardOwnerOptions;
 import io.meshkit.internal.v1.MemberNodeServiceGrpc;
 import io.meshkit.internal.v1.MembersRequest;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
@@ -233,7 +232,9 @@ class RecoveryIT {
                 "after %s the quorum served in %d ms, and everything was held again in %d ms%n",
                 disaster, (served - begun) / 1_000_000, (System.nanoTime() - begun) / 1_000_000);
         for (Application application : applications) {
-            Await.every(50).alias(application.name + " is registered").until(() -> application.registration.state() == ServiceRegistration.State.REGISTERED);
+            Await.every(50)
+                    .alias(application.name + " is registered")
+                    .until(() -> application.registration.state() == ServiceRegistration.State.REGISTERED);
             assertThat(application.client.peers().get(application.name).getStatus())
                     .isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
         }

@@ -1,13 +1,12 @@
 package io.omnirelay.cli;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.client.Informer;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.ServiceRegistration;
+import io.meshkit.testing.Await;
 import io.meshkit.testkit.TestRegistry;
 import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.ListPeersRequest;
@@ -407,7 +406,9 @@ class SnapshotIT {
         String revision = ofFirst.replaceFirst("(?s).*as of revision (\\d+).*", "$1");
         // Times are shown in seconds.
         long savedIn = Instant.now().getEpochSecond();
-        Await.every(50).alias("the next second has begun").until(() -> Instant.now().getEpochSecond() > savedIn);
+        Await.every(50)
+                .alias("the next second has begun")
+                .until(() -> Instant.now().getEpochSecond() > savedIn);
         done(first, "mesh", "peers", "register", "b");
         done(first, "mesh", "snapshot", "save", backups);
 

@@ -1,7 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -9,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.GetPeerRequest;
@@ -24,7 +23,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -129,7 +127,6 @@ class TransportTest {
         return client.transportStats().nodes().get(0);
     }
 
-
     private static void untilHttp3(MeshKitClient client) throws InterruptedException {
         Await.every(20).until(() -> get(client).transport() == TransportKind.HTTP3);
     }
@@ -168,9 +165,10 @@ class TransportTest {
         assertThat(node.reasons).containsExactly("refused");
         assertThat(client.transportStats().recent()).isEqualTo(told);
         assertThat(client.transportStats().downgrades()).containsEntry(DowngradeReason.REFUSED, 1L);
-        Await.every(20).until(() -> getOnce(client).transport() == TransportKind.HTTP2
-                && stats(client).lastProbe() != null
-                && !stats(client).lastProbe().connected());
+        Await.every(20)
+                .until(() -> getOnce(client).transport() == TransportKind.HTTP2
+                        && stats(client).lastProbe() != null
+                        && !stats(client).lastProbe().connected());
 
         node.stop(Duration.ZERO);
         node.start(true);

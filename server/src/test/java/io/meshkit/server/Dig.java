@@ -1,10 +1,9 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.junit.jupiter.api.Assumptions.abort;
 
 import io.meshkit.process.Commands;
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.util.List;
 

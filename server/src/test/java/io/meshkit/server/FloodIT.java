@@ -1,12 +1,11 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -106,7 +105,10 @@ class FloodIT {
 
     /** The administrator's rate is limited, too, and asking who leads has used it. */
     private static HttpResponse<String> served(Rest admin, String method, String path, String body) throws Exception {
-        return Await.every(100).until(() -> admin.call(QuorumFiles.ADMIN_TOKEN, method, path, body), answer -> answer.statusCode() != 429);
+        return Await.every(100)
+                .until(
+                        () -> admin.call(QuorumFiles.ADMIN_TOKEN, method, path, body),
+                        answer -> answer.statusCode() != 429);
     }
 
     private interface Call {

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -15,6 +13,7 @@ import io.meshkit.client.Watch;
 import io.meshkit.client.WatchListener;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.ListPeersRequest;
@@ -30,7 +29,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -47,7 +45,6 @@ class FrozenNodeIT {
 
     @TempDir
     Path directory;
-
 
     private static MeshKitClient client(TestQuorum quorum, TransportMode transport) {
         return MeshKitClient.builder()

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.process.Commands;
@@ -10,6 +8,7 @@ import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.Peer;
@@ -22,8 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,7 +55,9 @@ class LostDataIT {
             quorum.awaitReady(lost);
             assertThat(quorum.process(lost).output()).contains("are an old copy");
             mutators.stop();
-            Await.every(100).alias("one history").until(() -> quorum.nodes().stream()
+            Await.every(100)
+                    .alias("one history")
+                    .until(() -> quorum.nodes().stream()
                                     .map(node -> quorum.status(node)
                                             .map(GetQuorumStatusResponse::getStateHash)
                                             .orElse(node))
@@ -66,7 +65,9 @@ class LostDataIT {
                                     .count()
                             == 1);
             // It serves reads a moment before it has its vote again.
-            Await.every(100).alias("its vote").until(() -> quorum.status(lost)
+            Await.every(100)
+                    .alias("its vote")
+                    .until(() -> quorum.status(lost)
                             .filter(status -> status.getTrouble().isEmpty())
                             .isPresent());
         }
@@ -86,7 +87,9 @@ class LostDataIT {
             register(quorum, "forgotten-1");
             register(quorum, "forgotten-2");
             long revision = quorum.statusOf(quorum.leader()).getRevision();
-            Await.every(100).alias("the first member to have it").until(() -> quorum.status("node-1")
+            Await.every(100)
+                    .alias("the first member to have it")
+                    .until(() -> quorum.status("node-1")
                             .filter(status -> status.getRevision() == revision)
                             .isPresent());
             // On its disk, not only in its log: what a log holds beyond the store may have been acknowledged to nobody.
@@ -151,7 +154,6 @@ class LostDataIT {
             throw new AssertionError(e);
         }
     }
-
 
     private static void copy(Path from, Path to) throws IOException, InterruptedException {
         Files.createDirectories(to);

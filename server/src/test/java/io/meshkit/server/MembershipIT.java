@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.StatusRuntimeException;
@@ -13,6 +11,7 @@ import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AddQuorumMemberRequest;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ChangeQuorumMembersResponse;

@@ -1,13 +1,12 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Informer;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.server.process.TestJvm;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.domain.records.PeerKind.PEER;
 import static io.meshkit.domain.records.ShardKind.SHARD;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,6 +13,7 @@ import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.WriteBatch;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ExchangeRegionStateRequest;
@@ -41,7 +40,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -226,7 +224,10 @@ class RegionLinkIT {
                         .setRegion(us.region().setNodes(0, eu.region().getNodes(0)))
                         .build());
 
-        Await.every(20).until(() -> eu.sees(us).getProblem().startsWith("quorum " + eu.files.clusterId() + " answers at its address"));
+        Await.every(20)
+                .until(() -> eu.sees(us)
+                        .getProblem()
+                        .startsWith("quorum " + eu.files.clusterId() + " answers at its address"));
     }
 
     private void join(String... settingsOfPrimary) throws Exception {
@@ -289,5 +290,4 @@ class RegionLinkIT {
                 .putFields(key, Value.newBuilder().setStringValue(value).build())
                 .build();
     }
-
 }

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,7 @@ import io.meshkit.client.LeadershipHandle;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.client.TransportMode;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
@@ -28,7 +27,6 @@ import io.meshkit.v1.WatchPeersRequest;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,7 +71,6 @@ abstract class RegistryContract {
                 .isInstanceOfSatisfying(
                         RegistryException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
-
 
     @ParameterizedTest
     @EnumSource(
@@ -177,7 +174,9 @@ abstract class RegistryContract {
             assertThat(informer.get("seen-1")).isPresent();
             client.peers().register(peer("seen-2"), NO_OPTIONS);
             client.peers().deregister("seen-1", NO_OPTIONS);
-            Await.every(20).alias("the changes").until(() -> informer.get("seen-2").isPresent()
+            Await.every(20)
+                    .alias("the changes")
+                    .until(() -> informer.get("seen-2").isPresent()
                             && informer.get("seen-1").isEmpty());
         }
     }
@@ -197,6 +196,8 @@ abstract class RegistryContract {
     @Test
     void leaseThatNobodyKeepsAlive_ends() throws Exception {
         client.peers().register(peer("silent"), Duration.ofSeconds(1), NO_OPTIONS);
-        Await.every(20).alias("the lease to end").until(() -> client.peers().get("silent").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
+        Await.every(20)
+                .alias("the lease to end")
+                .until(() -> client.peers().get("silent").getStatus() != PeerStatus.PEER_STATUS_ALIVE);
     }
 }

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -19,6 +17,7 @@ import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.ServerProcess;
 import io.meshkit.server.process.TestPorts;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.CountAuditRequest;
 import io.meshkit.v1.CreateSnapshotRequest;

@@ -1,13 +1,12 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static io.meshkit.server.process.QuorumFiles.READER_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.RegistryException;
@@ -16,6 +14,7 @@ import io.meshkit.client.WatchListener;
 import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListPeersRequest;
@@ -155,7 +154,10 @@ class SdkWatchIT {
     }
 
     private static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        Await.every(20).untilAsserted(() -> assertThat(condition.getAsBoolean()).as(() -> what + ": " + followers).isTrue());
+        Await.every(20)
+                .untilAsserted(() -> assertThat(condition.getAsBoolean())
+                        .as(() -> what + ": " + followers)
+                        .isTrue());
     }
 
     private static List<Long> upTo(long last) {

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -14,6 +12,7 @@ import io.grpc.health.v1.HealthCheckResponse.ServingStatus;
 import io.grpc.health.v1.HealthGrpc;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.ReadLevel;
@@ -27,7 +26,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,7 +37,6 @@ class ServingTest {
 
     @TempDir
     Path directory;
-
 
     private static boolean is(ServingStatus status, ManagedChannel channel) {
         try {
@@ -119,7 +116,8 @@ class ServingTest {
 
                 quorum.clock(NODE).jump(Duration.ofDays(2));
 
-                Await.until(() -> expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
+                Await.until(() ->
+                        expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));
                 assertThat(withoutCertificate.getState(false)).isEqualTo(ConnectivityState.READY);
             } finally {
                 expiring.forEach(ManagedChannel::shutdownNow);

@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -13,6 +11,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GetTransportStatsRequest;
@@ -25,7 +24,6 @@ import io.omnirelay.transport.DowngradeHeader;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -84,7 +82,6 @@ class TransportPolicyTest {
                 .mapToLong(one -> one.getCalls())
                 .sum();
     }
-
 
     @Test
     void browser_isADowngradeOnlyOffThePreferredWay() throws Exception {

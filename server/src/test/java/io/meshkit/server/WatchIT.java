@@ -1,7 +1,5 @@
 package io.meshkit.server;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
@@ -11,6 +9,7 @@ import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ListAuditRequest;
@@ -204,10 +203,10 @@ class WatchIT {
 
     private static void awaitAll(List<Follower> followers, long last) throws InterruptedException {
         for (Follower follower : followers) {
-Await.every(10).until(() -> follower.reached, reached -> reached >= last || follower.unexpected != null);
-if (follower.reached < last) {
-throw new AssertionError(follower.unexpected);
-}
+            Await.every(10).until(() -> follower.reached, reached -> reached >= last || follower.unexpected != null);
+            if (follower.reached < last) {
+                throw new AssertionError(follower.unexpected);
+            }
         }
     }
 

@@ -1,9 +1,8 @@
 package io.omnirelay.transport;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 

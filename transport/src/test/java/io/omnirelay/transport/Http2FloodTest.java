@@ -1,10 +1,9 @@
 package io.omnirelay.transport;
 
-import io.meshkit.testing.Await;
-
 import static io.omnirelay.transport.RawHttp2.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import io.omnirelay.transport.http.Http2Floods;
 import java.net.URI;
 import java.net.http.HttpClient;

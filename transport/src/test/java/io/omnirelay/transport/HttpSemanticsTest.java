@@ -1,9 +1,8 @@
 package io.omnirelay.transport;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import io.netty.handler.codec.DateFormatter;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

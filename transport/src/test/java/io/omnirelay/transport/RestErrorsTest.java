@@ -1,11 +1,10 @@
 package io.omnirelay.transport;
 
-import io.meshkit.testing.Await;
-
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.testing.Await;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;

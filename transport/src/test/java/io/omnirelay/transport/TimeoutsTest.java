@@ -1,10 +1,9 @@
 package io.omnirelay.transport;
 
-import io.meshkit.testing.Await;
-
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

@@ -1,10 +1,9 @@
 package io.meshkit.bench.systems;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.process.FreePorts;
+import io.meshkit.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -86,6 +85,8 @@ class ContendersIT {
     }
 
     private static void untilDone(Attempt attempt) throws InterruptedException {
-        Await.every(20).ignoreExceptionsMatching(e -> e instanceof ExecutionException || e instanceof TimeoutException).untilAsserted(() -> attempt.start().get(1, TimeUnit.SECONDS));
+        Await.every(20)
+                .ignoreExceptionsMatching(e -> e instanceof ExecutionException || e instanceof TimeoutException)
+                .untilAsserted(() -> attempt.start().get(1, TimeUnit.SECONDS));
     }
 }

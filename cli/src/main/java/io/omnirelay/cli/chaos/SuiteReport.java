@@ -7,6 +7,7 @@ import static io.meshkit.v1.SuiteVerdict.SUITE_VERDICT_VALID;
 import com.google.protobuf.util.Durations;
 import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.jepsen.report.JunitXml;
+import io.meshkit.report.HtmlPage;
 import io.meshkit.v1.SuiteResult;
 import io.meshkit.v1.SuiteRun;
 import io.omnirelay.cli.output.Names;
@@ -83,7 +84,7 @@ record SuiteReport(SuiteRun run) {
                                         marked(result),
                                         trend(result, runs.subList(1, runs.size())),
                                         String.join("; ", result.getReasonsList()),
-                                        new Page.Links(result.getArtifactsList()))))
+                                        new HtmlPage.Links(result.getArtifactsList()))))
                 .table(
                         "The last runs",
                         Stream.concat(Stream.of("what"), runs.stream().map(each -> Names.of(each.getStartedAt())))
@@ -111,8 +112,8 @@ record SuiteReport(SuiteRun run) {
                 .toList();
     }
 
-    private static Page.Marked marked(SuiteResult result) {
-        return new Page.Marked(brief(result), result.getVerdict() == SUITE_VERDICT_VALID);
+    private static HtmlPage.Marked marked(SuiteResult result) {
+        return new HtmlPage.Marked(brief(result), result.getVerdict() == SUITE_VERDICT_VALID);
     }
 
     private static Optional<SuiteResult> find(SuiteRun in, String id) {

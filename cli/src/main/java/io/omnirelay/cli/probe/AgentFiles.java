@@ -1,5 +1,6 @@
 package io.omnirelay.cli.probe;
 
+import io.meshkit.report.HtmlPage;
 import io.meshkit.v1.ProbeReport;
 import io.meshkit.v1.ProbeResult;
 import io.omnirelay.cli.output.Names;
@@ -121,7 +122,7 @@ record AgentFiles(Path directory) {
                         report.getIncidentsList().stream()
                                 .map(each -> List.of(
                                         each.getFrom(),
-                                        each.hasTo() ? each.getTo() : new Page.Marked("not ended", false),
+                                        each.hasTo() ? each.getTo() : new HtmlPage.Marked("not ended", false),
                                         each.getProbe(),
                                         each.getMessage())))
                 .table(
@@ -130,7 +131,7 @@ record AgentFiles(Path directory) {
                         report.getProbesList().stream()
                                 .map(each -> List.of(
                                         each.getProbe(),
-                                        new Page.Marked(
+                                        new HtmlPage.Marked(
                                                 each.getAvailabilityPercent() + " %", each.getFailedRuns() == 0),
                                         each.getRuns(),
                                         each.getFailedRuns(),

@@ -1,15 +1,11 @@
 package io.omnirelay.cli.console;
 
-import org.awaitility.core.ConditionTimeoutException;
-
-import io.meshkit.testing.Await;
-
-import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import com.google.protobuf.util.JsonFormat;
+import io.meshkit.testing.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.URI;
@@ -32,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.awaitility.core.ConditionTimeoutException;
 
 /** A page in Debian's Chromium, by its own protocol. */
 final class Browser implements AutoCloseable {
@@ -155,10 +152,12 @@ final class Browser implements AutoCloseable {
     /** Waits until the condition holds in the page. */
     void await(String condition) throws InterruptedException {
         try {
-Await.every(50).atMost(Duration.ofMillis(PATIENCE_MS)).until(() -> eval("Boolean(" + condition + ")").equals("true"));
-} catch (ConditionTimeoutException e) {
-throw new AssertionError("%s%nin: %s%ncomplaints: %s".formatted(condition, text(), complaints), e);
-}
+            Await.every(50)
+                    .atMost(Duration.ofMillis(PATIENCE_MS))
+                    .until(() -> eval("Boolean(" + condition + ")").equals("true"));
+        } catch (ConditionTimeoutException e) {
+            throw new AssertionError("%s%nin: %s%ncomplaints: %s".formatted(condition, text(), complaints), e);
+        }
     }
 
     void awaitText(String part) throws InterruptedException {

@@ -1,7 +1,5 @@
 package io.meshkit.testkit;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.StringValue;
@@ -26,6 +24,7 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.ShardOwner;
 import io.meshkit.client.ShardOwnerOptions;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.DemoteClusterRequest;

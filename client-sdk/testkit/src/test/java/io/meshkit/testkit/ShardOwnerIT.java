@@ -1,7 +1,5 @@
 package io.meshkit.testkit;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,6 +12,7 @@ import io.meshkit.client.ShardHandler;
 import io.meshkit.client.ShardOwner;
 import io.meshkit.client.ShardOwnerOptions;
 import io.meshkit.client.ShardRoute;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.Shard;
@@ -25,7 +24,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -79,7 +77,6 @@ class ShardOwnerIT {
         }
     }
 
-
     private static Optional<ShardRoute> route(MeshKitClient client, OwnedShard shard) {
         return client.route("orders", shard.id());
     }
@@ -123,8 +120,10 @@ class ShardOwnerIT {
                     .isInstanceOfSatisfying(
                             RegistryException.class,
                             e -> assertThat(e.code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN));
-            Await.every(20).until(() ->
-                    route(client, shard).filter(to -> to.nodeId().equals("b")).isPresent());
+            Await.every(20)
+                    .until(() -> route(client, shard)
+                            .filter(to -> to.nodeId().equals("b"))
+                            .isPresent());
             b.close();
         }
     }
@@ -136,7 +135,8 @@ class ShardOwnerIT {
         try (ShardOwner owner = own(client, "a", told)) {
             Await.every(20).until(() -> owner.shards().size() == SHARDS);
             registry.advance(Duration.ofMinutes(2));
-            Await.every(20).until(() -> told.got.size() >= 2 * SHARDS && owner.shards().size() == SHARDS);
+            Await.every(20)
+                    .until(() -> told.got.size() >= 2 * SHARDS && owner.shards().size() == SHARDS);
         }
     }
 
@@ -148,7 +148,8 @@ class ShardOwnerIT {
                 ShardOwner billing = client.own("billing", new Told());
                 MeshKitClient other = registry.newClient()) {
             assertThat(orders.nodeId()).isEqualTo(billing.nodeId());
-            Await.every(20).until(() -> orders.shards().size() == SHARDS && billing.state() == ShardOwner.State.WORKING);
+            Await.every(20)
+                    .until(() -> orders.shards().size() == SHARDS && billing.state() == ShardOwner.State.WORKING);
             assertThat(client.router("orders").shardOf("customer-17"))
                     .isPresent()
                     .isEqualTo(other.router("orders").shardOf("customer-17"));

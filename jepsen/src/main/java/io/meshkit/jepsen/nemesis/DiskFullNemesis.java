@@ -1,10 +1,9 @@
 package io.meshkit.jepsen.nemesis;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.SmallDisk;
 import io.meshkit.jepsen.os.Capability;
+import io.meshkit.process.Poller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,18 +1,16 @@
 package io.meshkit.jepsen.nemesis;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.SmallDisk;
 import io.meshkit.jepsen.os.Capability;
+import io.meshkit.process.Poller;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -75,8 +73,8 @@ final class DiskLowNemesis implements Nemesis {
 
     private static boolean await(Cluster cluster, Node node, boolean low) throws InterruptedException {
         return Poller.await(LIMIT_MS, PAUSE_MS, () -> {
-GetQuorumStatusResponse status = cluster.ask().get(node.id());
-return status != null && status.getDiskLow() == low;
-});
+            GetQuorumStatusResponse status = cluster.ask().get(node.id());
+            return status != null && status.getDiskLow() == low;
+        });
     }
 }

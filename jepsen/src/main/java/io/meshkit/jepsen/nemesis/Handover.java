@@ -1,16 +1,14 @@
 package io.meshkit.jepsen.nemesis;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.process.Poller;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.TransferLeadershipRequest;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** Asks the leader to transfer leadership to another member, as an operator does. */
 final class Handover {
@@ -26,9 +24,10 @@ final class Handover {
     /** @return whether one of these members leads, by itself or after a transfer */
     static boolean toAnyOf(Cluster cluster, List<Node> members) throws InterruptedException {
         return Poller.await(LIMIT_MS, PAUSE_MS, () -> {
-String leader = cluster.leader();
-return members.stream().anyMatch(member -> member.id().equals(leader)) || (!leader.isEmpty() && to(cluster, members.getFirst()));
-});
+            String leader = cluster.leader();
+            return members.stream().anyMatch(member -> member.id().equals(leader))
+                    || (!leader.isEmpty() && to(cluster, members.getFirst()));
+        });
     }
 
     /** @return whether that member leads; false also if there is no leader to ask */

@@ -1,12 +1,11 @@
 package io.meshkit.jepsen.nemesis;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.os.Capability;
+import io.meshkit.process.Poller;
 import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
 import java.io.IOException;
@@ -17,7 +16,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A member was away until the others had dropped the log entries that it lacks, so it must fetch a checkpoint.
@@ -60,7 +58,6 @@ record InstallNemesis() implements Nemesis {
     }
 
     /** Checked repeatedly. */
-
     @Override
     public String name() {
         return "install";
@@ -192,9 +189,10 @@ record InstallNemesis() implements Nemesis {
         }
     }
 
-    private static boolean await(long limitMs, Poller.Condition<IOException> condition) throws IOException, InterruptedException {
-return Poller.await(limitMs, PAUSE_MS, condition);
-}
+    private static boolean await(long limitMs, Poller.Condition<IOException> condition)
+            throws IOException, InterruptedException {
+        return Poller.await(limitMs, PAUSE_MS, condition);
+    }
 
     /** Both are needed: one alone does not show this fault. */
     private static SequencedMap<String, Long> evidence(boolean fetched, boolean anotherLeads) {

@@ -1,13 +1,12 @@
 package io.meshkit.jepsen.nemesis;
 
-import io.meshkit.process.Poller;
-
 import com.google.gson.JsonObject;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.os.Capability;
+import io.meshkit.process.Poller;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import java.io.IOException;
@@ -118,9 +117,12 @@ record RoleNemesis(Kind kind, boolean ofLeader) implements Nemesis {
 
     /** Returns when another member says that it leads, or at the limit; the clients' failures then show the rest. */
     private static void awaitOtherLeader(Cluster cluster, String former) throws InterruptedException {
-        if (Poller.await(READY_LIMIT.toMillis(), ASK_PAUSE_MS, () -> cluster.ids().stream().anyMatch(id -> !id.equals(former) && leads(cluster, id)))) {
-return;
-}
+        if (Poller.await(
+                READY_LIMIT.toMillis(),
+                ASK_PAUSE_MS,
+                () -> cluster.ids().stream().anyMatch(id -> !id.equals(former) && leads(cluster, id)))) {
+            return;
+        }
     }
 
     private static boolean leads(Cluster cluster, String id) {

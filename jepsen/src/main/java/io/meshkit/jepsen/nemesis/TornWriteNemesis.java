@@ -1,18 +1,16 @@
 package io.meshkit.jepsen.nemesis;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.jepsen.cluster.Node;
 import io.meshkit.jepsen.disk.TearingDisk;
 import io.meshkit.jepsen.disk.TearingDisk.Torn;
 import io.meshkit.jepsen.os.Capability;
+import io.meshkit.process.Poller;
 import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
 import java.util.SequencedMap;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The power of one node, or of all, fails during a write: the disk loses some of the unsynced data and keeps the rest.

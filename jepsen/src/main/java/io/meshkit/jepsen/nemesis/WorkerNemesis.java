@@ -1,7 +1,5 @@
 package io.meshkit.jepsen.nemesis;
 
-import io.meshkit.process.Poller;
-
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
@@ -9,6 +7,7 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.jepsen.fleet.FleetWorker;
 import io.meshkit.jepsen.os.Capability;
 import io.meshkit.jepsen.workload.OwnedShards;
+import io.meshkit.process.Poller;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerMutationResponse;
@@ -141,12 +140,13 @@ record WorkerNemesis(Kind kind) implements Nemesis {
 
     private static boolean awaitDrained(Arena arena, String peer) throws InterruptedException {
         return Poller.await(CALL_WITHIN.toMillis(), PAUSE_MS, () -> {
-try {
-return arena.cluster().operator().peers().get(peer).getAdminState() == PeerAdminState.PEER_ADMIN_STATE_DRAINED;
-} catch (RegistryException e) {
-return false;
-}
-});
+            try {
+                return arena.cluster().operator().peers().get(peer).getAdminState()
+                        == PeerAdminState.PEER_ADMIN_STATE_DRAINED;
+            } catch (RegistryException e) {
+                return false;
+            }
+        });
     }
 
     /** @return whether the peer has that state after it */

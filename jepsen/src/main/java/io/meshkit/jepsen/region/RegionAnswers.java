@@ -1,14 +1,11 @@
 package io.meshkit.jepsen.region;
 
-import java.util.concurrent.atomic.AtomicReference;
-
-import java.util.Objects;
-
-import io.meshkit.process.Poller;
-
 import io.meshkit.api.RegistryException;
+import io.meshkit.process.Poller;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -22,21 +19,21 @@ final class RegionAnswers {
     /** @throws IOException with the last answer, if the wanted one does not come */
     static <T> T until(String what, Supplier<T> ask, Predicate<T> wanted) throws IOException, InterruptedException {
         AtomicReference<T> accepted = new AtomicReference<>();
-AtomicReference<Object> last = new AtomicReference<>("");
-boolean found = Poller.await(LIMIT.toMillis(), PAUSE_MS, () -> {
-try {
-T answer = ask.get();
-accepted.set(answer);
-last.set(answer);
-return wanted.test(answer);
-} catch (RegistryException e) {
-last.set(e.getMessage());
-return false;
-}
-});
-if (found) {
-return Objects.requireNonNull(accepted.get());
-}
+        AtomicReference<Object> last = new AtomicReference<>("");
+        boolean found = Poller.await(LIMIT.toMillis(), PAUSE_MS, () -> {
+            try {
+                T answer = ask.get();
+                accepted.set(answer);
+                last.set(answer);
+                return wanted.test(answer);
+            } catch (RegistryException e) {
+                last.set(e.getMessage());
+                return false;
+            }
+        });
+        if (found) {
+            return Objects.requireNonNull(accepted.get());
+        }
         throw new IOException("waited " + LIMIT.toSeconds() + " s for " + what + "; the last answer: " + last);
     }
 

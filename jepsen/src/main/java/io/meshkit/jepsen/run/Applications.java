@@ -1,11 +1,10 @@
 package io.meshkit.jepsen.run;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.jepsen.application.Application;
 import io.meshkit.jepsen.application.Lines;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.cluster.Distribution;
+import io.meshkit.process.Poller;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -86,11 +85,10 @@ final class Applications implements AutoCloseable {
 
     private void awaitReady(String name, Process process) throws IOException, InterruptedException {
         Poller.await(START_LIMIT_MS, PAUSE_MS, () -> printed(name).contains(Lines.READY) || !process.isAlive());
-if (!printed(name).contains(Lines.READY)) {
-                throw new IOException(
-                        "the application " + name + " does not get to work: " + String.join("\n", printed(name)));
-            }
-            
+        if (!printed(name).contains(Lines.READY)) {
+            throw new IOException(
+                    "the application " + name + " does not get to work: " + String.join("\n", printed(name)));
+        }
     }
 
     /** Ends them cleanly. */

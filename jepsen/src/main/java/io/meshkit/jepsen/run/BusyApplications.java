@@ -1,12 +1,11 @@
 package io.meshkit.jepsen.run;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.TransportMode;
 import io.meshkit.jepsen.application.BusyApplication;
 import io.meshkit.jepsen.cluster.Cluster;
 import io.meshkit.jepsen.history.HistoryWriter;
+import io.meshkit.process.Poller;
 import io.meshkit.v1.MutationOptions;
 import java.io.IOException;
 import java.time.Duration;

@@ -7,6 +7,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import io.meshkit.jepsen.report.Report;
+import io.meshkit.report.Markdown;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -224,24 +225,21 @@ final class Matrix {
 
     /** A row per fault, a column per workload, and below the table the reasons for pairs that are not valid. */
     String toMarkdown() {
-        StringBuilder table = new StringBuilder(caption).append(".\n\n| fault |");
-        workloads.forEach(workload -> table.append(' ').append(workload).append(" |"));
-        table.append("\n|---|").append("---|".repeat(workloads.size())).append('\n');
+        List<String> columns = new ArrayList<>(List.of("fault"));
+        columns.addAll(workloads);
+        StringBuilder table = new StringBuilder(caption + ".\n\n" + Markdown.header(columns.size(), columns));
         for (String nemesis : nemeses) {
-            table.append("| `").append(nemesis).append("` |");
+            List<String> row = new ArrayList<>(List.of("`" + nemesis + "`"));
             for (String workload : workloads) {
-                table.append(' ')
-                        .append(cells.stream()
-                                .filter(cell -> cell.workload().equals(workload)
-                                        && cell.nemesis().equals(nemesis))
-                                .map(cell -> cell.all() > 0
-                                        ? cell.verdict() + ", " + cell.ok() + "/" + cell.all()
-                                        : cell.verdict())
-                                .findFirst()
-                                .orElse("not run"))
-                        .append(" |");
+                row.add(cells.stream()
+                        .filter(cell -> cell.workload().equals(workload)
+                                && cell.nemesis().equals(nemesis))
+                        .map(cell ->
+                                cell.all() > 0 ? cell.verdict() + ", " + cell.ok() + "/" + cell.all() : cell.verdict())
+                        .findFirst()
+                        .orElse("not run"));
             }
-            table.append('\n');
+            table.append(Markdown.row(row));
         }
         List<Cell> explained =
                 cells.stream().filter(cell -> !cell.reason().isEmpty()).toList();

@@ -1,13 +1,12 @@
 package io.meshkit.jepsen.run;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.client.Watch;
 import io.meshkit.client.WatchSettings;
 import io.meshkit.jepsen.checker.Judgement;
 import io.meshkit.jepsen.client.NodeClient;
 import io.meshkit.jepsen.history.HistoryWriter;
 import io.meshkit.jepsen.workload.Records;
+import io.meshkit.process.Poller;
 import io.meshkit.v1.WatchConfigRequest;
 import io.meshkit.v1.WatchOptions;
 import io.meshkit.v1.WatchStart;
@@ -61,9 +60,8 @@ final class Watchers implements AutoCloseable {
             begin(clients.get(clients.size() - 1), "", document);
         }
         if (!Poller.await(START_LIMIT_MS, PAUSE_MS, () -> followers.stream().allMatch(Follower::hasBegun))) {
-                throw new IllegalStateException("not every watch begins within " + START_LIMIT_MS + " ms");
-            }
-            
+            throw new IllegalStateException("not every watch begins within " + START_LIMIT_MS + " ms");
+        }
     }
 
     /** @param node empty for any; document: empty for all */
@@ -100,7 +98,10 @@ final class Watchers implements AutoCloseable {
             }
         }
         long start = System.nanoTime();
-Poller.await(END_LIMIT_MS, PAUSE_MS, () -> waiting.stream().allMatch(follower -> follower.hasEnded() || follower.position() >= revision));
+        Poller.await(
+                END_LIMIT_MS,
+                PAUSE_MS,
+                () -> waiting.stream().allMatch(follower -> follower.hasEnded() || follower.position() >= revision));
         long tookMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - start);
         List<String> behind = waiting.stream()
                 .filter(follower -> follower.position() < revision)

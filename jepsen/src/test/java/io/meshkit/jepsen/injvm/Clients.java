@@ -1,7 +1,5 @@
 package io.meshkit.jepsen.injvm;
 
-import io.meshkit.testing.Await;
-
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
@@ -25,6 +23,7 @@ import io.meshkit.jepsen.history.HistoryWriter;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.GetConfigRequest;

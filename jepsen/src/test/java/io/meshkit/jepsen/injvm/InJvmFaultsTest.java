@@ -1,7 +1,5 @@
 package io.meshkit.jepsen.injvm;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.jepsen.checker.Judgement;
@@ -9,6 +7,7 @@ import io.meshkit.jepsen.checker.Verdict;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
+import io.meshkit.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

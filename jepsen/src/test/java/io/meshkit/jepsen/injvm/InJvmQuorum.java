@@ -1,7 +1,5 @@
 package io.meshkit.jepsen.injvm;
 
-import io.meshkit.testing.Await;
-
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.process.FreePorts;
 import io.meshkit.raft.ApplyListener;
@@ -19,6 +17,7 @@ import io.meshkit.raft.ReplicatedRegistry;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.ratis.QuorumReplica;
 import io.meshkit.storage.rocksdb.RocksDbStore;
+import io.meshkit.testing.Await;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
@@ -33,8 +32,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Three members in this JVM: the real registry on real Ratis over loopback with mutual TLS, and real disks. */
@@ -148,7 +145,6 @@ final class InJvmQuorum implements AutoCloseable {
                 () -> running.size() == MEMBERS
                         && all().stream().allMatch(replica -> replica.applied().index() >= index));
     }
-
 
     @Override
     public void close() {

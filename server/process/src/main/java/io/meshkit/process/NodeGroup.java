@@ -34,20 +34,19 @@ public final class NodeGroup implements AutoCloseable {
     public static void awaitReady(List<? extends SupervisedProcess> nodes, BooleanSupplier ready, Duration limit)
             throws IOException, InterruptedException {
         boolean isReady = Poller.await(limit.toMillis(), POLL_INTERVAL.toMillis(), () -> {
-if (ready.getAsBoolean()) {
-return true;
-}
-for (SupervisedProcess node : nodes) {
-requireRunning(node);
-}
-return false;
-});
-if (!isReady) {
-                StringBuilder message = new StringBuilder("the nodes are not ready after " + limit.toSeconds() + " s");
-                nodes.forEach(node -> message.append("\n" + node.id() + ":\n" + node.lastLines(LINES_SHOWN)));
-                throw new IOException(message.toString());
+            if (ready.getAsBoolean()) {
+                return true;
             }
-            
+            for (SupervisedProcess node : nodes) {
+                requireRunning(node);
+            }
+            return false;
+        });
+        if (!isReady) {
+            StringBuilder message = new StringBuilder("the nodes are not ready after " + limit.toSeconds() + " s");
+            nodes.forEach(node -> message.append("\n" + node.id() + ":\n" + node.lastLines(LINES_SHOWN)));
+            throw new IOException(message.toString());
+        }
     }
 
     private static void requireRunning(SupervisedProcess node) throws IOException {

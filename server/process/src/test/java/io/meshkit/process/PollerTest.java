@@ -13,7 +13,8 @@ class PollerTest {
 
     @Test
     void await_checksUntilTheConditionHolds() throws Exception {
-        assertThat(Poller.await(HOUR_MS, 1, () -> checks.incrementAndGet() == 3)).isTrue();
+        assertThat(Poller.await(HOUR_MS, 1, () -> checks.incrementAndGet() == 3))
+                .isTrue();
         assertThat(checks).hasValue(3);
     }
 

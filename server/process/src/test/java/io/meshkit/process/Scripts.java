@@ -3,7 +3,6 @@ package io.meshkit.process;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 
 /** Shell scripts that stand in for programs which this module cannot depend on. */
 final class Scripts {
@@ -30,5 +29,4 @@ final class Scripts {
                 id,
                 new NodeProcess.Spec(List.of("sh", "-c", script), directory, directory.resolve(id + ".log"), Map.of()));
     }
-
 }

@@ -1,7 +1,5 @@
 package io.meshkit.server.internode;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.ServerCallStreamObserver;
@@ -11,6 +9,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.CheckpointPart;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Peers;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.omnirelay.transport.Errors;
 import java.nio.file.Path;

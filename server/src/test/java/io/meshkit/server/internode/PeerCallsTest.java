@@ -1,7 +1,5 @@
 package io.meshkit.server.internode;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,6 +30,7 @@ import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Peers;
 import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.DeniedAttempt;
@@ -256,7 +255,9 @@ class PeerCallsTest {
         assertThatThrownBy(() -> calls.fetchCheckpoint(SERVER, into)).isInstanceOf(FileAlreadyExistsException.class);
 
         assertThat(inTheWay).doesNotExist();
-        Await.every(20).ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> calls.fetchCheckpoint(SERVER, into));
+        Await.every(20)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> calls.fetchCheckpoint(SERVER, into));
         assertThat(into).isNotEmptyDirectory();
     }
 

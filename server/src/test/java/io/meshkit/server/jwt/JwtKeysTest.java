@@ -1,17 +1,15 @@
 package io.meshkit.server.jwt;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
 import com.nimbusds.jose.jwk.JWK;
+import io.meshkit.testing.Await;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 class JwtKeysTest {
@@ -34,7 +32,6 @@ class JwtKeysTest {
     private JwtKeys keys(long refreshMs, long staleMs) {
         return new JwtKeys(this::fetch, () -> new JwtKeys.Limits(refreshMs, staleMs), metrics);
     }
-
 
     @Test
     void rotation_atTheInterval_newKeysCount() throws Exception {

@@ -1,7 +1,5 @@
 package io.meshkit.server.leases;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
@@ -13,6 +11,7 @@ import io.grpc.stub.AbstractStub;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.CampaignRequest;
@@ -41,7 +40,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -115,7 +113,6 @@ class LeaseIT {
     private interface CallAt<T> {
         T at(String node);
     }
-
 
     private static long register(String id) throws InterruptedException {
         RegisterPeerRequest request = RegisterPeerRequest.newBuilder()
@@ -219,7 +216,9 @@ class LeaseIT {
     private static void awaitKeptAliveAgain() throws Exception {
         long now = System.currentTimeMillis();
         for (long lease : kept.values()) {
-            Await.every(50).alias("lease " + lease + " is kept alive").until(() -> keeper.kept(lease).stream().anyMatch(each -> each.sentMs() >= now));
+            Await.every(50)
+                    .alias("lease " + lease + " is kept alive")
+                    .until(() -> keeper.kept(lease).stream().anyMatch(each -> each.sentMs() >= now));
         }
     }
 
@@ -258,7 +257,9 @@ class LeaseIT {
             awaitKeptAliveAgain();
             long start = System.currentTimeMillis();
             // Longer than the TTL: by its own old clock, every lease is over when it wakes up.
-            Await.every(50).alias("the old leader's leases are over").until(() -> System.currentTimeMillis() - start > TTL_MS + 500);
+            Await.every(50)
+                    .alias("the old leader's leases are over")
+                    .until(() -> System.currentTimeMillis() - start > TTL_MS + 500);
         } finally {
             quorum.process(old).resume();
         }
@@ -299,7 +300,9 @@ class LeaseIT {
 
         keeper.drop(a.getLeaseId());
         Await.every(50).alias("b leads").until(() -> scope().getLeaderId().equals("b"));
-        Await.every(50).alias("b is told so").until(() -> keeper.newest(b.getLeaseId()).getFencingToken() > a.getFencingToken());
+        Await.every(50)
+                .alias("b is told so")
+                .until(() -> keeper.newest(b.getLeaseId()).getFencingToken() > a.getFencingToken());
         write(keeper.newest(b.getLeaseId()).getFencingToken());
         StatusRuntimeException refused =
                 catchThrowableOfType(StatusRuntimeException.class, () -> write(a.getFencingToken()));

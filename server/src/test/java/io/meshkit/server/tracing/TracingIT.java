@@ -1,7 +1,5 @@
 package io.meshkit.server.tracing;
 
-import io.meshkit.testing.Await;
-
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +14,7 @@ import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.server.tracing.Collector.Received;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;

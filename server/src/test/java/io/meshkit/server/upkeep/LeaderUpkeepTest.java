@@ -1,7 +1,5 @@
 package io.meshkit.server.upkeep;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -14,6 +12,7 @@ import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Peers;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DrainPeerRequest;

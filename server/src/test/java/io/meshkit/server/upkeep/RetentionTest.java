@@ -1,7 +1,5 @@
 package io.meshkit.server.upkeep;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.Commands;
@@ -12,6 +10,7 @@ import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RegisterPeerRequest;

@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.BooleanSupplier;
 
 /** A node's watches above a replica whose log is a list. */
 final class WatchFixture implements AutoCloseable {
@@ -128,7 +127,6 @@ final class WatchFixture implements AutoCloseable {
         }
         return entries;
     }
-
 
     @Override
     public void close() {

@@ -1,9 +1,8 @@
 package io.meshkit.server.watch;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.LabelPeerRequest;
 import io.meshkit.v1.WatchOptions;

@@ -1,12 +1,11 @@
 package io.meshkit.server.watch;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.DeregisterPeerRequest;
 import io.meshkit.v1.LabelPeerRequest;

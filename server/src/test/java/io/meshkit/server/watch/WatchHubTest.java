@@ -1,13 +1,12 @@
 package io.meshkit.server.watch;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.ApplyListener;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.LabelPeerRequest;

@@ -1,7 +1,5 @@
 package io.omnirelay.transport.grpc;
 
-import io.meshkit.testing.Await;
-
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
@@ -11,6 +9,7 @@ import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.BehaveRequest;
 import io.omnirelay.test.v1.BehaveResponse;
 import io.omnirelay.test.v1.LibraryServiceGrpc;

@@ -1,7 +1,5 @@
 package io.omnirelay.transport.grpc;
 
-import io.meshkit.testing.Await;
-
 import static io.omnirelay.transport.grpc.InteropFixture.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +11,7 @@ import io.grpc.Status;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
+import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.InteropEmpty;
 import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.SimpleRequest;

@@ -1,7 +1,5 @@
 package io.omnirelay.transport.grpc;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +10,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.EchoStatus;
 import io.omnirelay.test.v1.InteropEmpty;
 import io.omnirelay.test.v1.InteropServiceGrpc;

@@ -1,7 +1,5 @@
 package io.omnirelay.transport.http3;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -10,6 +8,7 @@ import io.grpc.ConnectivityState;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.InteropEmpty;
 import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.InteropServiceGrpc.InteropServiceBlockingStub;

@@ -1,10 +1,9 @@
 package io.omnirelay.transport.http3;
 
-import io.meshkit.testing.Await;
-
 import static io.omnirelay.transport.http3.RawHttp3.head;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import io.omnirelay.transport.Bystander;
 import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TransportLimits;

@@ -1,13 +1,12 @@
 package io.omnirelay.transport.http3;
 
-import io.meshkit.testing.Await;
-
 import static io.omnirelay.transport.http3.RawHttp3.head;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
+import io.meshkit.testing.Await;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufAllocatorMetricProvider;
 import io.omnirelay.test.v1.BehaveRequest;
@@ -91,11 +90,8 @@ class Http3LoadTest {
                 assertThat(answer.get(90, TimeUnit.SECONDS)).isEqualTo("waited");
             }
             channels.forEach(Http3Channel::shutdownNow);
-            Await.until(
-                    () -> library.connections.stream()
-                                    .filter("closed http3"::equals)
-                                    .count()
-                            == connections);
+            Await.until(() ->
+                    library.connections.stream().filter("closed http3"::equals).count() == connections);
         } finally {
             channels.forEach(Http3Channel::shutdownNow);
         }

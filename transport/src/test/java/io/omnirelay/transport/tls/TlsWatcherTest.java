@@ -1,9 +1,8 @@
 package io.omnirelay.transport.tls;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import io.omnirelay.pki.Credential;
 import io.omnirelay.pki.TestAuthority;
 import io.omnirelay.transport.ServerTls;

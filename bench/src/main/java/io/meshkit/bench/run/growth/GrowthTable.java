@@ -3,6 +3,7 @@ package io.meshkit.bench.run.growth;
 import io.meshkit.bench.run.loop.Sample;
 import io.meshkit.bench.run.loop.Tally;
 import io.meshkit.bench.run.watch.WatchSample;
+import io.meshkit.report.Markdown;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -149,15 +150,12 @@ public final class GrowthTable {
     }
 
     private void row(String... cells) {
-        text.append("| ").append(String.join(" | ", List.of(cells))).append(" |\n");
+        text.append(Markdown.row(List.of(cells)));
     }
 
     /** @param names columns from the left that hold no figures */
     private void rule(int columns, int names) {
-        for (int i = 0; i < columns; i++) {
-            text.append(i < names ? "|---" : "|--:");
-        }
-        text.append("|\n");
+        text.append(Markdown.rule(columns, names));
     }
 
     private void line(String format, Object... values) {

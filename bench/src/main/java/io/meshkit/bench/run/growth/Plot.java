@@ -1,15 +1,14 @@
 package io.meshkit.bench.run.growth;
 
-import io.meshkit.bench.run.loop.HtmlReport;
+import io.meshkit.report.Svg;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /** Panels of lines beside each other over one logarithmic axis of counts, as an SVG file that needs nothing but itself. */
 final class Plot {
-    private static final String[] COLOURS = {"#1664c0", "#e07b39", "#3f8f4f", "#8b5fbf", "#b3261e", "#5b6b7b"};
+
     private static final int PANEL_WIDTH = 430;
     private static final int HEIGHT = 320;
     private static final int LEFT = 62;
@@ -41,34 +40,15 @@ final class Plot {
         }
     }
 
-    private final StringBuilder svg = new StringBuilder();
-
     private Plot() {}
 
     /** @param counts what the counts are of, for example {@code shards} */
     static String of(String counts, List<Panel> panels) {
-        Plot plot = new Plot();
-        plot.write(counts, panels);
-        return plot.svg.toString();
-    }
-
-    private void write(String counts, List<Panel> panels) {
-        int width = PANEL_WIDTH * panels.size();
-        svg.append(String.format(
-                Locale.ROOT,
-                "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\""
-                        + " role=\"img\" aria-label=\"by number of %s\" font-family=\"system-ui,sans-serif\""
-                        + " font-size=\"11\">\n"
-                        + "<rect width=\"100%%\" height=\"100%%\" fill=\"#ffffff\"/>\n",
-                width,
-                HEIGHT,
-                width,
-                HEIGHT,
-                HtmlReport.escape(counts)));
+        Svg svg = new Svg(PANEL_WIDTH * panels.size(), HEIGHT, "by number of " + counts);
         for (int i = 0; i < panels.size(); i++) {
-            new Area(panels.get(i), i * PANEL_WIDTH).draw(counts);
+            new Area(svg, panels.get(i), i * PANEL_WIDTH).draw(counts);
         }
-        svg.append("</svg>\n");
+        return svg.asFile();
     }
 
     /** Tick marks of an axis of values: its ends are the first and the last. */
@@ -116,13 +96,15 @@ final class Plot {
     }
 
     /** One panel at its place. */
-    private final class Area {
+    private static final class Area {
+        private final Svg svg;
         private final Panel panel;
         private final int x0;
         private final List<Double> counts;
         private final List<Double> ticks;
 
-        Area(Panel panel, int x0) {
+        Area(Svg svg, Panel panel, int x0) {
+            this.svg = svg;
             this.panel = panel;
             this.x0 = x0;
             this.counts = panel.series.stream()
@@ -141,59 +123,34 @@ final class Plot {
         }
 
         void draw(String unit) {
-            text(x0 + LEFT, 20, "start", panel.title, " font-size=\"13\" font-weight=\"600\"");
+            svg.title(x0 + LEFT, 20, panel.title);
             if (counts.isEmpty()) {
-                text(x0 + LEFT, HEIGHT / 2.0, "start", "nothing is known", "");
+                svg.text(x0 + LEFT, HEIGHT / 2.0, "start", "nothing is known");
                 return;
             }
             axes(unit);
-            double legend = x0 + LEFT;
+            svg.legend(x0 + LEFT, 34, panel.series.stream().map(Series::name).toList());
             for (int i = 0; i < panel.series.size(); i++) {
-                Series series = panel.series.get(i);
-                String colour = COLOURS[i % COLOURS.length];
-                svg.append(String.format(
-                        Locale.ROOT,
-                        "<rect x=\"%.1f\" y=\"34\" width=\"11\" height=\"11\" fill=\"%s\"/>\n",
-                        legend,
-                        colour));
-                text(legend + 15, 44, "start", series.name, "");
-                legend += 34 + 6.2 * series.name.length();
-                line(series, colour);
+                svg.line(dots(panel.series.get(i)), i);
             }
         }
 
         private void axes(String unit) {
             for (double tick : ticks) {
-                rule(x0 + LEFT, y(tick), x0 + PANEL_WIDTH - RIGHT, y(tick));
-                text(x0 + LEFT - 6, y(tick) + 4, "end", label(tick), "");
+                svg.rule(x0 + LEFT, y(tick), x0 + PANEL_WIDTH - RIGHT, y(tick));
+                svg.text(x0 + LEFT - 6, y(tick) + 4, "end", label(tick));
             }
             for (double count : counts) {
-                rule(x(count), y(ticks.getFirst()), x(count), y(ticks.getFirst()) + 4);
-                text(x(count), HEIGHT - BOTTOM + 18, "middle", label(count), "");
+                svg.rule(x(count), y(ticks.getFirst()), x(count), y(ticks.getFirst()) + 4);
+                svg.text(x(count), HEIGHT - BOTTOM + 18, "middle", label(count));
             }
-            text(x0 + (LEFT + PANEL_WIDTH - RIGHT) / 2.0, HEIGHT - 10, "middle", unit, "");
+            svg.text(x0 + (LEFT + PANEL_WIDTH - RIGHT) / 2.0, HEIGHT - 10, "middle", unit);
         }
 
-        private void line(Series series, String colour) {
-            StringBuilder path = new StringBuilder();
-            for (Point point : series.points) {
-                path.append(String.format(Locale.ROOT, " %.1f,%.1f", x(point.count), y(point.value)));
-            }
-            svg.append(String.format(
-                    Locale.ROOT,
-                    "<polyline points=\"%s\" fill=\"none\" stroke=\"%s\" stroke-width=\"2\"/>\n",
-                    path.substring(1),
-                    colour));
-            for (Point point : series.points) {
-                svg.append(String.format(
-                        Locale.ROOT,
-                        "<circle cx=\"%.1f\" cy=\"%.1f\" r=\"3.5\" fill=\"%s\"><title>%s: %s</title></circle>\n",
-                        x(point.count),
-                        y(point.value),
-                        colour,
-                        HtmlReport.escape(series.name),
-                        label(point.value)));
-            }
+        private List<Svg.Dot> dots(Series series) {
+            return series.points.stream()
+                    .map(point -> new Svg.Dot(x(point.count), y(point.value), series.name + ": " + label(point.value)))
+                    .toList();
         }
 
         /** A single count stands in the middle. */
@@ -213,27 +170,6 @@ final class Plot {
 
         private double scale(double value) {
             return panel.logarithmic ? Math.log10(value) : value;
-        }
-
-        private void rule(double x1, double y1, double x2, double y2) {
-            svg.append(String.format(
-                    Locale.ROOT,
-                    "<line x1=\"%.1f\" y1=\"%.1f\" x2=\"%.1f\" y2=\"%.1f\" stroke=\"#dde3ea\"/>\n",
-                    x1,
-                    y1,
-                    x2,
-                    y2));
-        }
-
-        private void text(double x, double y, String anchor, String text, String more) {
-            svg.append(String.format(
-                    Locale.ROOT,
-                    "<text x=\"%.1f\" y=\"%.1f\" text-anchor=\"%s\" fill=\"#1c2733\"%s>%s</text>\n",
-                    x,
-                    y,
-                    anchor,
-                    more,
-                    HtmlReport.escape(text)));
         }
     }
 }

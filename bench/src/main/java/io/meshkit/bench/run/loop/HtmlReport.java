@@ -3,6 +3,8 @@ package io.meshkit.bench.run.loop;
 import io.meshkit.bench.run.quorum.DiskFloor;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.systems.Work;
+import io.meshkit.report.HtmlPage;
+import io.meshkit.report.HtmlPage.Marked;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,15 +15,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The results as one page that needs nothing but itself. */
 public final class HtmlReport {
-    private static final String STYLE = "body{font:14px/1.45 system-ui,sans-serif;margin:2em auto;max-width:72em;"
-            + "color:#1c2733;padding:0 1em}table{border-collapse:collapse;margin:.7em 0 1.6em}"
-            + "th,td{padding:.25em .7em;border-bottom:1px solid #dde3ea;text-align:right;white-space:nowrap}"
-            + "th:first-child,td:first-child{text-align:left}th{background:#f2f5f8}.win{color:#0a7d38;font-weight:600}"
-            + ".lose{color:#b3261e;font-weight:600}small,.note{color:#5b6b7b}svg{margin:.3em 0 1em;display:block}"
-            + "h2{margin-top:2em}code{background:#f2f5f8;padding:.1em .3em}";
 
     private final Results results;
-    private final StringBuilder page = new StringBuilder();
+    private final HtmlPage page = new HtmlPage("Benchmark");
 
     private HtmlReport(Results results) {
         this.results = results;
@@ -35,9 +31,7 @@ public final class HtmlReport {
 
     private void write() {
         Plan plan = results.plan();
-        page.append("<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\"><title>Benchmark</title><style>")
-                .append(STYLE)
-                .append("</style></head><body><h1>Benchmark</h1>");
+
         line(
                 "%s. %d keys, values of %d bytes, %d rounds of %.1f s after %.1f s of warm-up each; the systems take"
                         + " turns within each round. Medians of the rounds.",
@@ -61,58 +55,50 @@ public final class HtmlReport {
         if (disk != null) {
             line("Disk: fdatasync of 4 KiB takes p50 %.3f ms, p99 %.3f ms.", disk.p50Ms(), disk.p99Ms());
         }
-        results.systems()
-                .forEach((system, description) -> page.append("<p><b>")
-                        .append(escape(system))
-                        .append("</b>: ")
-                        .append(escape(description))
-                        .append("</p>"));
+        results.systems().forEach((system, description) -> page.text(system + ": " + description));
         times();
         trickles();
         Set<Work> works = new LinkedHashSet<>();
         results.summaries().forEach(summary -> works.add(summary.cell().work()));
         works.forEach(this::work);
         memory();
-        page.append("</body></html>\n");
     }
 
     private void work(Work work) {
         List<Summary> all = results.summaries().stream()
                 .filter(summary -> summary.cell().work() == work)
                 .toList();
-        page.append("<h2>").append(work.label()).append("</h2>");
+        page.heading(work.label());
         if (work == Work.WATCH) {
             line(
                     "%d watches; outstanding puts; what is counted is deliveries, latency is from the start of a put to"
                             + " the callback.",
                     results.plan().watchers());
         }
-        page.append(BarChart.of(all));
-        row(
-                "th",
-                "system",
-                "outstanding",
-                "per second",
-                "p50 ms",
-                "p99 ms",
-                "p99.9 ms",
-                "server CPU µs",
-                "client CPU µs",
-                "failures");
-        for (Summary summary : all) {
-            row(
-                    "td",
-                    summary.system(),
-                    Integer.toString(summary.cell().outstanding()),
-                    format("%,.0f", summary.perSecond()),
-                    format("%.2f", summary.p50Ms()),
-                    format("%.2f", summary.p99Ms()),
-                    format("%.2f", summary.p999Ms()),
-                    micros(summary.serverMicros()),
-                    micros(summary.clientMicros()),
-                    Tally.describe(summary.errors()));
-        }
-        page.append("</table>");
+        page.chart(BarChart.of(all));
+        page.table(
+                List.of(
+                        "system",
+                        "outstanding",
+                        "per second",
+                        "p50 ms",
+                        "p99 ms",
+                        "p99.9 ms",
+                        "server CPU µs",
+                        "client CPU µs",
+                        "failures"),
+                all.stream()
+                        .map(summary -> List.of(
+                                summary.system(),
+                                Integer.toString(summary.cell().outstanding()),
+                                format("%,.0f", summary.perSecond()),
+                                format("%.2f", summary.p50Ms()),
+                                format("%.2f", summary.p99Ms()),
+                                format("%.2f", summary.p999Ms()),
+                                micros(summary.serverMicros()),
+                                micros(summary.clientMicros()),
+                                Tally.describe(summary.errors())))
+                        .toList());
         ratios(work);
     }
 
@@ -125,47 +111,46 @@ public final class HtmlReport {
         }
         List<String> head = new ArrayList<>(List.of("ratio of rates"));
         results.plan().outstanding().forEach(load -> head.add(load + " outstanding"));
-        row("th", head.toArray(String[]::new));
+        List<List<Object>> rows = new ArrayList<>();
         for (String mine : ours) {
             for (String other : others) {
-                List<String> cells = new ArrayList<>(List.of(escape(mine + " : " + other)));
+                List<Object> cells = new ArrayList<>(List.of(mine + " : " + other));
                 for (int load : results.plan().outstanding()) {
                     cells.add(ratio(Ratios.ofRates(results, new Plan.Cell(work, load), mine, other)));
                 }
-                rowOfHtml(cells);
+                rows.add(cells);
             }
         }
-        page.append("</table>");
+        page.table(head, rows);
     }
 
     private void times() {
         if (results.times().isEmpty()) {
             return;
         }
-        page.append("<h2>Serving again</h2>");
+        page.heading("Serving again");
         line("Milliseconds to the first acknowledged put: after kill -9 of the leader (failover), and after all"
                 + " processes were started with their data in place (start).");
-        row("th", "system", "work", "median ms", "rounds");
+        List<List<String>> rows = new ArrayList<>();
         results.times()
-                .forEach((key, each) -> row(
-                        "td",
+                .forEach((key, each) -> rows.add(List.of(
                         key.system(),
                         key.work().label(),
                         format("%,.0f", Median.of(each)),
-                        each.stream().map(ms -> format("%,.0f", ms)).toList().toString()));
-        page.append("</table>");
+                        each.stream().map(ms -> format("%,.0f", ms)).toList().toString())));
+        page.table(List.of("system", "work", "median ms", "rounds"), rows);
     }
 
     private void trickles() {
         if (results.trickles().isEmpty()) {
             return;
         }
-        page.append("<h2>After a cold start</h2>");
+        page.heading("After a cold start");
         line("Single puts at a steady rate. CPU is the nodes' total CPU time, including JIT compilation and idle"
                 + " periods.");
-        row("th", TrickleWindow.HEADINGS.toArray(String[]::new));
-        results.trickles().forEach(window -> row("td", window.cells().toArray(String[]::new)));
-        page.append("</table>");
+        page.table(
+                TrickleWindow.HEADINGS,
+                results.trickles().stream().map(TrickleWindow::cells).toList());
     }
 
     private void memory() {
@@ -173,10 +158,12 @@ public final class HtmlReport {
         if (rss.isEmpty()) {
             return;
         }
-        page.append("<h2>Memory</h2>");
-        row("th", "node", "resident MiB, the most at the end of a measurement");
-        rss.forEach((node, bytes) -> row("td", node, Long.toString(bytes >> 20)));
-        page.append("</table>");
+        page.heading("Memory");
+        page.table(
+                List.of("node", "resident MiB, the most at the end of a measurement"),
+                rss.entrySet().stream()
+                        .map(node -> List.of(node.getKey(), Long.toString(node.getValue() >> 20)))
+                        .toList());
     }
 
     private List<String> systems(boolean registry) {
@@ -185,17 +172,13 @@ public final class HtmlReport {
                 .toList();
     }
 
-    private static String ratio(@Nullable Ratios ratio) {
+    private static Object ratio(@Nullable Ratios ratio) {
         if (ratio == null) {
             return "–";
         }
-        return String.format(
-                Locale.ROOT,
-                "<span class=\"%s\">%.2f</span> <small>%.2f–%.2f</small>",
-                ratio.ofMedians() > 1 ? "win" : "lose",
-                ratio.ofMedians(),
-                ratio.least(),
-                ratio.most());
+        return new Marked(
+                String.format(Locale.ROOT, "%.2f (%.2f–%.2f)", ratio.ofMedians(), ratio.least(), ratio.most()),
+                ratio.ofMedians() > 1);
     }
 
     private static String micros(@Nullable Double micros) {
@@ -207,36 +190,6 @@ public final class HtmlReport {
     }
 
     private void line(String format, Object... values) {
-        page.append("<p class=\"note\">")
-                .append(escape(String.format(Locale.ROOT, format, values)))
-                .append("</p>");
-    }
-
-    /** A head row opens a table. */
-    private void row(String tag, String... cells) {
-        page.append(tag.equals("th") ? "<table><tr>" : "<tr>");
-        for (String cell : cells) {
-            page.append('<')
-                    .append(tag)
-                    .append('>')
-                    .append(escape(cell))
-                    .append("</")
-                    .append(tag)
-                    .append('>');
-        }
-        page.append("</tr>");
-    }
-
-    private void rowOfHtml(List<String> cells) {
-        page.append("<tr>");
-        cells.forEach(cell -> page.append("<td>").append(cell).append("</td>"));
-        page.append("</tr>");
-    }
-
-    public static String escape(String text) {
-        return text.replace("&", "&amp;")
-                .replace("<", "&lt;")
-                .replace(">", "&gt;")
-                .replace("\"", "&quot;");
+        page.text(String.format(Locale.ROOT, format, values));
     }
 }

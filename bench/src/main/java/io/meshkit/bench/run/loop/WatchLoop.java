@@ -1,9 +1,8 @@
 package io.meshkit.bench.run.loop;
 
-import io.meshkit.process.Poller;
-
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.Stamps;
+import io.meshkit.process.Poller;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

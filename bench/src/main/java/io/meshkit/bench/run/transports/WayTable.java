@@ -2,7 +2,7 @@ package io.meshkit.bench.run.transports;
 
 import io.meshkit.bench.run.loop.Median;
 import io.meshkit.bench.run.loop.Tally;
-import java.util.ArrayList;
+import io.meshkit.report.Markdown;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,10 +18,19 @@ public final class WayTable {
 
     /** @param baseline what 1.00 stands for */
     public static String of(List<WaySample> samples, Way baseline) {
-        List<String> lines = new ArrayList<>();
-        lines.add("| outstanding | way | calls/s | × " + baseline.label() + " | p50 ms | p99 ms | × " + baseline.label()
-                + " | server µs/call | errors |");
-        lines.add("|---|---|---|---|---|---|---|---|---|");
+        String ratio = "× " + baseline.label();
+        StringBuilder table = new StringBuilder(Markdown.header(
+                2,
+                List.of(
+                        "outstanding",
+                        "way",
+                        "calls/s",
+                        ratio,
+                        "p50 ms",
+                        "p99 ms",
+                        ratio,
+                        "server µs/call",
+                        "errors")));
         for (int outstanding :
                 samples.stream().map(WaySample::outstanding).distinct().toList()) {
             for (Way way : samples.stream().map(WaySample::way).distinct().toList()) {
@@ -33,21 +42,27 @@ public final class WayTable {
                         .toList();
                 Map<String, Long> errors = new TreeMap<>();
                 own.forEach(sample -> sample.errors().forEach((code, n) -> errors.merge(code, n, Long::sum)));
-                lines.add(String.format(
-                        Locale.ROOT,
-                        "| %d | %s | %.0f | %.2f | %.2f | %.2f | %.2f | %.0f | %s |",
-                        outstanding,
+                table.append(Markdown.row(List.of(
+                        Integer.toString(outstanding),
                         way.label(),
-                        Median.of(own, WaySample::perSecond),
-                        ratio(own, base, WaySample::perSecond),
-                        Median.of(own, WaySample::p50Ms),
-                        Median.of(own, WaySample::p99Ms),
-                        ratio(own, base, WaySample::p99Ms),
-                        Median.of(own, WaySample::serverMicros),
-                        Tally.describe(errors)));
+                        whole(Median.of(own, WaySample::perSecond)),
+                        decimal(ratio(own, base, WaySample::perSecond)),
+                        decimal(Median.of(own, WaySample::p50Ms)),
+                        decimal(Median.of(own, WaySample::p99Ms)),
+                        decimal(ratio(own, base, WaySample::p99Ms)),
+                        whole(Median.of(own, WaySample::serverMicros)),
+                        Tally.describe(errors))));
             }
         }
-        return String.join("\n", lines) + "\n";
+        return table.toString();
+    }
+
+    private static String whole(double figure) {
+        return String.format(Locale.ROOT, "%.0f", figure);
+    }
+
+    private static String decimal(double figure) {
+        return String.format(Locale.ROOT, "%.2f", figure);
     }
 
     /** The median over the rounds of own figure by baseline's. */

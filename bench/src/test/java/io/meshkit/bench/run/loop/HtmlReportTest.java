@@ -41,7 +41,7 @@ class HtmlReportTest {
         String page = HtmlReport.of(results);
         assertThat(page)
                 .contains("meshkit/grpc : etcd")
-                .contains("<span class=\"win\">2.00</span> <small>1.67–3.00</small>")
+                .contains("<td class=good>2.00 (1.67–3.00)</td>")
                 .contains("vm &lt;x&gt;")
                 .contains("3 whole rounds before them were for warming up")
                 .contains("<svg")

@@ -1,9 +1,8 @@
 package io.omnirelay.cli.quorum.process;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.testing.Await;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.Installation;

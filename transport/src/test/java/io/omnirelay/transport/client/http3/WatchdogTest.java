@@ -1,12 +1,11 @@
 package io.omnirelay.transport.client.http3;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.grpc.CallOptions;
 import io.grpc.stub.ClientCalls;
+import io.meshkit.testing.Await;
 import io.omnirelay.test.v1.InteropEmpty;
 import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.SimpleRequest;

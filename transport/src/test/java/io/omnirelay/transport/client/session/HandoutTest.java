@@ -1,7 +1,5 @@
 package io.omnirelay.transport.client.session;
 
-import io.meshkit.testing.Await;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.CallOptions;
