@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 public final class StartupException extends Exception {
     /** The advice for a member whose data are damaged or lost. */
     public static final String LOST_DATA_HINT =
-            "restore the whole data directory, or empty it; then start the node while the others"
-                    + " serve: without its data it comes back by itself, with theirs";
+            "restore the whole data directory, or empty it; then start the node while the others serve: without its"
+                    + " data it rejoins automatically and copies theirs";
 
     private static final long serialVersionUID = 1L;
 

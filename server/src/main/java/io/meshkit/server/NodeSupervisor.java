@@ -127,13 +127,13 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
                 isRestarting = begins;
             }
             if (begins) {
-                LOG.warn("this node closes and starts again by itself: {}", why);
+                LOG.warn("this node is restarting itself: {}", why);
                 Thread.ofPlatform().name("restart").start(NodeSupervisor.this::again);
             } else {
                 LOG.error(
-                        "this node does not mend itself any more: {}. Restarting it {} times within an hour has not helped."
-                                + " Stop it, empty its data directory {} and start it: it comes back into the quorum by"
-                                + " itself, with the others' data",
+                        "this node has stopped trying to repair itself: {}. Restarting it {} times within an hour has"
+                                + " not helped. Stop it, empty its data directory {} and start it: it then rejoins the"
+                                + " quorum and copies the data from the other members",
                         why,
                         RESTARTS_MAX,
                         live.get().dataDirectory());

@@ -122,7 +122,7 @@ class MembershipIT {
                 quorum.awaitReady(others.get(0));
                 assertThat(log.messages())
                         .filteredOn(message -> message.contains(lost.directory().toString()))
-                        .anyMatch(message -> message.contains("has lost what it promised"));
+                        .anyMatch(message -> message.contains("has lost its Raft state"));
             }
             awaitVoters(3);
             quorum.stop(others.get(0));

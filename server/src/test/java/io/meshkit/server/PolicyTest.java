@@ -85,7 +85,7 @@ class PolicyTest {
                                 "{\"verbs\":[\"RemoveQuorumMember\"],\"requireReason\":true}",
                                 400)
                         .body())
-                .contains("is no mutation of records");
+                .contains("is not a mutation of records");
         call(
                 first,
                 ADMIN_TOKEN,

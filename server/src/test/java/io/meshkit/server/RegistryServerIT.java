@@ -344,7 +344,7 @@ class RegistryServerIT {
 
         // 128 + SIGTERM: what a JVM ends with after its shutdown hooks.
         assertThat(status).isEqualTo(143);
-        assertThat(quorum.process(leader).output()).contains("leads now");
+        assertThat(quorum.process(leader).output()).contains("is now the leader");
         quorum.startInJvm(leader);
         quorum.awaitReady(leader);
         assertNothingLostNothingTwice();

@@ -224,7 +224,7 @@ public final class LeaderWatch {
     private void stand(Suspicion suspicion, Set<NodeId> agreeing) {
         List<String> names = agreeing.stream().map(NodeId::value).sorted().toList();
         LOG.info(
-                "leader {} is gone (its port refuses connections, {} says so too): standing for election in term {}",
+                "leader {} is gone (its port refuses connections, {} says so too): starting an election in term {}",
                 suspicion.leader,
                 String.join(", ", names),
                 suspicion.term + 1);
@@ -235,7 +235,7 @@ public final class LeaderWatch {
                 LOG.info("no election was started: the leader, the term or the log has changed meanwhile");
             }
         } catch (IOException | RuntimeException e) {
-            LOG.warn("no election could be started; the election timeout will", e);
+            LOG.warn("failed to start an early election; waiting for the election timeout", e);
         }
     }
 

@@ -128,7 +128,7 @@ public final class DataDirectory implements AutoCloseable {
         if (loss.isPresent()) {
             throw new StartupException(
                     loss.get() + ", and " + config.self()
-                            + " is not new: it does not know any more what it has voted and" + " acknowledged",
+                            + " is not new: it has lost its votes and the log entries that it acknowledged",
                     StartupException.LOST_DATA_HINT);
         }
         if (found.isEmpty() || found.get().phase() == Identity.Phase.FORMATTING) {

@@ -69,8 +69,8 @@ public final class StaleDirectoryCheck {
         } catch (IOException e) {
             throw RegistryException.of(
                     ErrorCode.INTERNAL,
-                    "the start of " + member + " cannot be remembered: " + e.getMessage(),
-                    "look at the disk of this node",
+                    "the start of " + member + " cannot be recorded: " + e.getMessage(),
+                    "check the disk of this node",
                     e);
         }
     }
@@ -80,14 +80,14 @@ public final class StaleDirectoryCheck {
             return;
         }
         LOG.error(
-                "the data directory is an old copy, says {}: {}. This node gives nobody its vote and comes back without"
-                        + " these data",
+                "the data directory is an old copy, says {}: {}. This node will not vote, and will rejoin without this"
+                        + " data",
                 by,
                 why);
         try {
             data.lost();
         } catch (IOException e) {
-            fatal.fatal("that the data are an old copy cannot be written down", e);
+            fatal.fatal("failed to record that the data directory is an old copy", e);
             return;
         }
         fatal.restart("its data directory is an old copy: " + why);
@@ -107,7 +107,7 @@ public final class StaleDirectoryCheck {
         try {
             data.returned();
         } catch (IOException e) {
-            fatal.fatal("that this node is a member again cannot be written down", e);
+            fatal.fatal("failed to record that this node is a member again", e);
             return;
         }
         gate.returned();
@@ -122,13 +122,13 @@ public final class StaleDirectoryCheck {
     public Optional<String> trouble() {
         if (gate.isReturning()) {
             return Optional.of(
-                    "it lost its data and is being taken into the quorum again; it comes back by itself when a"
-                            + " majority of the others serves");
+                    "it lost its data and is rejoining the quorum; this completes automatically when a majority of the"
+                            + " other members is serving");
         }
         return gate.isOpen()
                 ? Optional.empty()
                 : Optional.of(
                         "it has no vote yet: too few of the others answer on their node-to-node ports; start them, or"
-                                + " look at the network between them");
+                                + " check the network between them");
     }
 }

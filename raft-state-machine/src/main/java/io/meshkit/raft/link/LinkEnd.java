@@ -21,7 +21,7 @@ abstract class LinkEnd extends SimpleChannelInboundHandler<ByteBuf> {
     /** No warning: Ratis goes on over gRPC, and reports what fails there too. */
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.debug("the link with {} ends", context.channel().remoteAddress(), cause);
+        LOG.debug("closing the link with {}", context.channel().remoteAddress(), cause);
         var unused = context.close();
     }
 }

@@ -159,7 +159,7 @@ public final class LogFiles {
         // The last index that the file is known to have held.
         long end = file.isOpen() ? entries.hasRest() ? entries.highestInRest().orElse(whole) : whole : file.lastIndex();
         if (whole < end && end <= applied.index()) {
-            removeAll("it is damaged behind index " + whole + " and ends at " + end);
+            removeAll("it is damaged after index " + whole + " and ends at " + end);
             return false;
         }
         if (!file.isOpen() && whole < end && entries.last() != null && entries.endsExactly()) {
@@ -191,7 +191,7 @@ public final class LogFiles {
         if (whole < end) {
             throw new StartupException(
                     "the Raft log's file " + file.path() + " is damaged at byte " + entries.end() + ": entry "
-                            + (whole + 1) + " is not whole, but it was followed by others, up to entry " + end
+                            + (whole + 1) + " is incomplete, but it was followed by others, up to entry " + end
                             + ", so it may have been acknowledged",
                     StartupException.LOST_DATA_HINT);
         }
@@ -199,8 +199,8 @@ public final class LogFiles {
 
     private static void warnOfCut(SegmentFile file, SegmentEntries entries) {
         LOG.warn(
-                "cutting off {} at byte {}, behind index {}: an entry was being written there when this member went down."
-                        + " It is not whole, so nobody was told that it is here",
+                "truncating {} at byte {}, after index {}: an entry was being written there when this member went down."
+                        + " It is incomplete, so it was never acknowledged",
                 file.path(),
                 entries.end(),
                 lastIndex(file, entries));
@@ -214,7 +214,7 @@ public final class LogFiles {
     private void removeAll(String why) throws IOException {
         LOG.warn(
                 "removing the Raft log in {}: {}, and the store is at {}. The store was fetched from another member and"
-                        + " has all that counts",
+                        + " has all the data that is needed",
                 directory,
                 why,
                 applied);

@@ -82,7 +82,7 @@ final class InstallFinisher {
                     .setNotification(NotificationProto.newBuilder().setFirstAvailableTermIndex(firstInLog.toProto()))
                     .build());
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the fetched checkpoint is not installed yet; it will be tried again", e);
+            LOG.warn("the fetched checkpoint is not installed yet; will retry", e);
         }
     }
 }

@@ -69,7 +69,7 @@ final class ProgressWatch {
     }
 
     private String words() {
-        return "it has applied nothing for " + STUCK_MS / 1000 + " s: it stands at log index "
+        return "it has applied nothing for " + STUCK_MS / 1000 + " s: it is at log index "
                 + progress.applied().index() + ", the leader has committed " + leaderCommitted;
     }
 }

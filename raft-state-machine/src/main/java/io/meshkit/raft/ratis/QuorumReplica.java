@@ -348,7 +348,8 @@ public final class QuorumReplica implements RatisReplica {
         core.server()
                 .getServerRpc()
                 .handleException(
-                        RatisSettings.peerId(member), new IOException("the connections are to be made anew"), true);
+                        RatisSettings.peerId(member), new IOException("the connections are being"
+                                + " re-established"), true);
     }
 
     @Override

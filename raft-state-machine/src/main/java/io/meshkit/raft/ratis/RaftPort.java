@@ -99,7 +99,7 @@ final class RaftPort {
         public Optional<String> objection() {
             Optional<String> objection = objectionToCertificate();
             return objection.isEmpty() && standing != null && !standing.passes()
-                    ? Optional.of("lost by an experiment")
+                    ? Optional.of("dropped by an experiment")
                     : objection;
         }
 

@@ -113,14 +113,14 @@ final class RatisAdmin {
         }
         String why;
         if (cause instanceof ReconfigurationInProgressException) {
-            why = "another change of members is under way";
+            why = "another change of members is in progress";
         } else if (cause instanceof ReconfigurationTimeoutException) {
             why = "the new member did not answer, or made no progress";
         } else {
             why = "Raft refuses the change of members: " + cause.getMessage();
         }
         return RegistryException.of(
-                ErrorCode.PRECONDITION_FAILED, why, "look at the members and their logs, then try again", cause);
+                ErrorCode.PRECONDITION_FAILED, why, "check the members and their logs, then try again", cause);
     }
 
     private static List<RaftPeer> peers(List<Member> members, Member.Role role) {

@@ -289,7 +289,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
                         pendingInstall = new PendingInstall(fetched, firstInLog);
                         return termIndex(fetched.position());
                     } catch (IOException | RuntimeException e) {
-                        LOG.warn("could not fetch a checkpoint from {}; it will be tried again", leader, e);
+                        LOG.warn("could not fetch a checkpoint from {}; will retry", leader, e);
                         throw new CompletionException(e);
                     }
                 },
@@ -409,7 +409,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         try {
             DurableFiles.deleteTree(directory);
         } catch (IOException e) {
-            LOG.warn("could not delete the replaced store {}; the next start will", directory, e);
+            LOG.warn("could not delete the replaced store {}; will retry at the next start", directory, e);
         }
     }
 

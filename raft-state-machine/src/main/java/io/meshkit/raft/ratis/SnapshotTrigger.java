@@ -81,7 +81,7 @@ final class SnapshotTrigger {
                 : flush.get().exceptionally(failure -> null);
         var unused = ahead.thenCompose(flushed -> createSnapshot.get()).whenComplete((done, failure) -> {
             if (failure != null) {
-                LOG.warn("a snapshot that was due failed", failure);
+                LOG.warn("failed to take a scheduled snapshot", failure);
             }
         });
     }

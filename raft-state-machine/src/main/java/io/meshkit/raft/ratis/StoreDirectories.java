@@ -46,7 +46,7 @@ final class StoreDirectories {
         if (!(named && Files.isDirectory(live)) && hasStoreBeside(live)) {
             String missing = named
                     ? "the one that " + LIVE + " names: " + live.getFileName()
-                    : "a file " + LIVE + " that says which one counts";
+                    : "a file " + LIVE + " that names the live one";
             throw new StartupException(
                     directory + " holds stores, but not " + missing, StartupException.LOST_DATA_HINT);
         }

@@ -223,11 +223,11 @@ public final class Proposer {
             case BUSY ->
                 append.mayBeAppended()
                         ? Errors.leadershipLost(log.leader(), append)
-                        : Errors.overloaded("the log has too much pending");
+                        : Errors.overloaded("the log has too many pending entries");
             case TOO_LARGE ->
                 append.mayBeAppended()
                         ? Errors.internal("the entry could not be appended", append, true)
-                        : Errors.limitExceeded("the entry is larger than the log takes", "split it into several");
+                        : Errors.limitExceeded("the entry is larger than the log allows", "split it into several");
             case FAILED -> Errors.internal("the entry could not be appended", append, append.mayBeAppended());
         };
     }

@@ -64,7 +64,7 @@ class DataDirectoryTest {
     void identityWithoutLog_isAmnesiaAndIsRefused() throws Exception {
         open(CLUSTER, "node-1").close();
         DurableFiles.deleteTree(directory.resolve("raft"));
-        requireRefused(CLUSTER, "node-1", "does not know any more");
+        requireRefused(CLUSTER, "node-1", "has lost its votes and the log entries");
     }
 
     @Test

@@ -24,7 +24,7 @@ public final class CertificateDays {
                     certificates.get(), Comparator.comparing(CertificateInUse::getEndsAt, Timestamps.comparator()));
             long days =
                     Math.floorDiv(Timestamps.toMillis(first.getEndsAt()) - clock.millis(), TimeUnit.DAYS.toMillis(1));
-            return Probe.Outcome.of(days >= daysMin, first.getSubject() + " ends in " + days + " days");
+            return Probe.Outcome.of(days >= daysMin, first.getSubject() + " expires in " + days + " days");
         };
     }
 }

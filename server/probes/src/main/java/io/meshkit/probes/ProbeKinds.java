@@ -43,7 +43,7 @@ public final class ProbeKinds {
         Map<String, Planned> planned = new LinkedHashMap<>();
         for (ProbeSpec spec : specs) {
             try {
-                require(planned.size() < PROBES_MAX, "there may be " + PROBES_MAX + " probes");
+                require(planned.size() < PROBES_MAX, "at most " + PROBES_MAX + " probes are allowed");
                 require(planned.put(nameOf(spec), plan(spec)) == null, "two probes have this name");
             } catch (IllegalArgumentException e) {
                 throw RegistryException.of(

@@ -124,7 +124,7 @@ public final class ProbeScheduler implements AutoCloseable {
 
     private RegistryException notFound(String name) {
         return RegistryException.of(
-                ErrorCode.NOT_FOUND, source + " has no probe " + name, "omnirelay mesh probes list names them");
+                ErrorCode.NOT_FOUND, source + " has no probe " + name, "omnirelay mesh probes list shows the names");
     }
 
     @Override

@@ -42,10 +42,10 @@ public final class AdminHorizon {
         }
         return Optional.of(
                 untilMs <= clockMs.getAsLong()
-                        ? "nobody has a credential by which to administer the registry: on the machine of the leader,"
-                                + " omnirelay mesh access restore"
-                        : "nobody can administer the registry after " + Instant.ofEpochMilli(untilMs)
-                                + ": issue another administrator's token before, or bind mesh.admin to the SPIFFE id of a"
+                        ? "no credential has admin access to the registry: run omnirelay mesh access restore on the"
+                                + " leader's machine"
+                        : "the last admin access to the registry expires at " + Instant.ofEpochMilli(untilMs)
+                                + ": issue another admin token before then, or bind mesh.admin to the SPIFFE id of a"
                                 + " client certificate");
     }
 

@@ -17,7 +17,7 @@ public interface AuthenticationProvider {
 
         /** @param message for the caller: never the credential itself */
         public RefusedException(String message) {
-            this(message, "check the credential; those of another quorum do not hold here");
+            this(message, "check the credential; credentials of another quorum are not valid here");
         }
 
         /**

@@ -97,9 +97,9 @@ public final class DenialRecorder implements AutoCloseable {
             }
             pending = null;
         } catch (RegistryException e) {
-            LOG.debug("denied attempts have to wait: {}", e.getMessage());
+            LOG.debug("failed to record denied attempts; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("denied attempts have to wait", e);
+            LOG.error("failed to record denied attempts; will retry", e);
         }
     }
 
@@ -108,7 +108,7 @@ public final class DenialRecorder implements AutoCloseable {
                 .mapToLong(DeniedAttempt::getCount)
                 .sum();
         unrecorded.inc(attempts);
-        LOG.warn("{} denied attempts are not in the audit history: {}", attempts, why);
+        LOG.warn("failed to record {} denied attempts in the audit history: {}", attempts, why);
     }
 
     @Override

@@ -64,11 +64,11 @@ public final class RestoreFile {
                 }
                 problem = "it names no administrator";
             }
-            LOG.error("{} restores nothing and is put aside: {}", file, problem);
+            LOG.error("ignoring the access restore file {} and renaming it: {}", file, problem);
         } catch (ConfigException e) {
-            LOG.error("{} restores nothing and is put aside: {}", file, e.problems());
+            LOG.error("ignoring the access restore file {} and renaming it: {}", file, e.problems());
         } catch (IOException e) {
-            LOG.error("{} restores nothing and is put aside: {}", file, e.toString());
+            LOG.error("ignoring the access restore file {} and renaming it: {}", file, e.toString());
         }
         putAside();
         return Optional.empty();
@@ -83,14 +83,14 @@ public final class RestoreFile {
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException e) {
-            LOG.error("{} could not be put aside: {}", file, e.toString());
+            LOG.error("failed to rename the access restore file {}: {}", file, e.toString());
         }
     }
 
     private @Nullable String problem(PosixFileAttributes attributes) throws IOException {
         UserPrincipal owner = attributes.owner();
         if (!attributes.isRegularFile()) {
-            return "it is no plain file";
+            return "it is not a regular file";
         }
         if (!owner.getName().equals("root") && !owner.equals(Files.getOwner(dataDirectory))) {
             return "it belongs to " + owner;
@@ -107,7 +107,7 @@ public final class RestoreFile {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.error("{} could not be removed, and would restore access once more: {}", file, e.toString());
+            LOG.error("failed to remove {}, which would restore access again: {}", file, e.toString());
         }
     }
 }

@@ -19,7 +19,7 @@ public interface Revalidation {
     static Revalidation current() {
         Revalidation current = KEY.get();
         if (current == null) {
-            throw new IllegalStateException("a call came past the access check");
+            throw new IllegalStateException("a call bypassed the access check");
         }
         return current;
     }

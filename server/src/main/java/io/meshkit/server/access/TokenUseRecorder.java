@@ -47,16 +47,16 @@ public final class TokenUseRecorder implements AutoCloseable {
                         deadlineMs);
                 if (outcome.hasRejection()) {
                     LOG.warn(
-                            "the last use of {} tokens is not written down: {}",
+                            "failed to record the usage of {} tokens: {}",
                             due.uses().size(),
                             outcome.getRejection().getMessage());
                 }
                 uses.settle(due);
             }
         } catch (RegistryException e) {
-            LOG.debug("the last use of tokens has to wait: {}", e.getMessage());
+            LOG.debug("failed to record token usage; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.error("the last use of tokens has to wait", e);
+            LOG.error("failed to record token usage; will retry", e);
         }
     }
 

@@ -111,13 +111,13 @@ public final class Admission {
                 identity.calls,
                 now.identityCallsMax(),
                 "identity",
-                principal + " has " + now.identityCallsMax() + " calls under way");
+                principal + " has " + now.identityCallsMax() + " calls in flight");
         try {
             take(
                     calls,
                     kind == Kind.RESERVED ? now.callsMax() : now.ordinaryCallsMax(),
                     "node",
-                    "this node has all the calls under way that it takes");
+                    "this node has reached its limit of calls in flight");
         } catch (RegistryException e) {
             identity.calls.decrementAndGet();
             throw e;

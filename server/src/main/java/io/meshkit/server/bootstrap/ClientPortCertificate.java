@@ -61,7 +61,7 @@ final class ClientPortCertificate {
                         Files.readString(config.raftTls().key()),
                         Files.readString(config.raftTls().certificate()));
         Instant end = issued.getNotAfter().toInstant();
-        LOG.info("clients get this member's certificate {}, valid until {}", after, end);
+        LOG.info("serving this member's certificate {} to clients, valid until {}", after, end);
     }
 
     /** Whether it was made with the quorum, or is an earlier one that the registry has issued. */

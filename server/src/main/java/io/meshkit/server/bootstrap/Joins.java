@@ -118,7 +118,7 @@ public final class Joins {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
                     principal.name() + " did not come with a certificate",
-                    "show by mTLS the certificate that is to be renewed");
+                    "present the certificate to be renewed over mTLS");
         }
         if (SpiffePaths.memberOf(quorumId, principal.name()).isPresent()) {
             // On a client port, a certificate with a member's name cannot come from the member CA.
@@ -172,7 +172,7 @@ public final class Joins {
 
     private static RegistryException decided() {
         return SpiffePaths.invalid(
-                "serial", "the request decides what only the registry may", "leave serial and hashes out");
+                "serial", "the request sets fields that only the registry may set", "leave serial and hashes out");
     }
 
     private static SigningRequest parse(String pem) {
@@ -181,7 +181,7 @@ public final class Joins {
                             ErrorCode.LIMIT_EXCEEDED,
                             "certificateRequest has " + pem.length() + " characters, at most "
                                     + CERTIFICATE_REQUEST_BYTES_MAX + " are allowed",
-                            "leave out what is not needed: only its key counts")
+                            "remove optional content from the certificate request: only its key is used")
                     .setField("certificateRequest")
                     .build());
         }
@@ -210,10 +210,10 @@ public final class Joins {
             return response;
         }
         if (!decided.getPublicKeySha256().equals(ByteString.copyFrom(asked.publicKeySha256()))) {
-            throw new IllegalStateException("certificate " + decided.getSerial() + " was decided for another key");
+            throw new IllegalStateException("certificate " + decided.getSerial() + " was issued for another key");
         }
         if (decided.hasMember() != member) {
-            throw new IllegalStateException("certificate " + decided.getSerial() + " is for the other CA to sign");
+            throw new IllegalStateException("certificate " + decided.getSerial() + " must be signed by the other CA");
         }
         JoinResponse.Builder complete = response.toBuilder()
                 .setCertificateChain(ready.sign(asked.publicKey(), decided))

@@ -46,7 +46,7 @@ public final class MemberAuthority {
         X509Certificate own = ready.authority().root().certificate();
         if (clientTrust.contains(own)) {
             throw issuer.cannot(
-                    "takes its member CA for clients, too: its key could make administrators",
+                    "also trusts its member CA for clients: its key could create administrators",
                     "take the certificate of bootstrap.member-issuer.certificate out of tls.client.ca",
                     null);
         }
@@ -58,7 +58,7 @@ public final class MemberAuthority {
         }
         if (!serverTrust.contains(own)) {
             throw issuer.cannot(
-                    "does not tell clients of its member CA: they would refuse the new member",
+                    "does not give clients its member CA: they would refuse the new member",
                     "append bootstrap.member-issuer.certificate to the file of bootstrap.server-trust on every node,"
                             + " and to what clients trust",
                     null);
@@ -87,7 +87,7 @@ public final class MemberAuthority {
         if (members.get().stream().noneMatch(member -> member.id().value().equals(node))) {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
-                    node + " is no member of the quorum",
+                    node + " is not a member of the quorum",
                     "its certificate is renewed once it has been added");
         }
     }

@@ -181,7 +181,7 @@ final class OwnCertificate {
         JoinResponse answer = ask(held, request(serial, keys));
         X509Certificate next = Pem.certificate(answer.getCertificateChain());
         if (!next.getPublicKey().equals(keys.getPublic())) {
-            throw new GeneralSecurityException("the answer is a certificate for another key");
+            throw new GeneralSecurityException("the response contains a certificate for another key");
         }
         String after = answer.getCertificate().getSerial();
         new CredentialFiles(directory, String.valueOf(key.getFileName()), String.valueOf(certificate.getFileName()))
@@ -227,8 +227,8 @@ final class OwnCertificate {
         }
         throw RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "nobody renews it: " + last.getMessage(),
-                "see whether a member has bootstrap.member-issuer.*; else join anew under another id",
+                "no member could renew it: " + last.getMessage(),
+                "check that a member has bootstrap.member-issuer.* set; otherwise join again under another id",
                 last);
     }
 

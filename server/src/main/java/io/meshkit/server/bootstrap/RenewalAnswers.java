@@ -64,7 +64,7 @@ public final class RenewalAnswers {
         try {
             return (JoinResponse) minted.completion().apply(JoinResponse.parseFrom(outcome.getResponse()));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("the outcome of a renewal is no answer to one", e);
+            throw new IllegalStateException("the outcome of a renewal is not a renewal response", e);
         }
     }
 }

@@ -74,7 +74,7 @@ public final class Trust {
     private RegistryException cannot(Exception cause) {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
-                "this node cannot read the authorities of " + setting,
+                "this node cannot read the CA certificates of " + setting,
                 "check that file on that node",
                 cause);
     }

@@ -72,7 +72,7 @@ final class ControlReads {
                 page -> request.toBuilder().setPage(page).build(),
                 DiffShardsResponse.getDefaultInstance(),
                 DiffShardsResponse::getNextCursor,
-                page -> add(page.getDiffsList(), diffs, "narrow the range, or take pages from /meshkit/shards/diff"),
+                page -> add(page.getDiffsList(), diffs, "narrow the range, or page through /meshkit/shards/diff"),
                 deadline);
         return ShardFeed.resumable(diffs);
     }
@@ -88,7 +88,7 @@ final class ControlReads {
                 page -> ListPeersRequest.newBuilder().setPage(page).build(),
                 ListPeersResponse.getDefaultInstance(),
                 ListPeersResponse::getNextCursor,
-                page -> add(page.getPeersList(), peers, "take pages from /meshkit/peers"),
+                page -> add(page.getPeersList(), peers, "page through /meshkit/peers"),
                 deadline);
         return peers;
     }
@@ -144,7 +144,7 @@ final class ControlReads {
         into.addAll(page);
         if (into.size() > ANSWER_MAX) {
             throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED, "the answer would hold more than " + ANSWER_MAX + " elements", hint);
+                    ErrorCode.LIMIT_EXCEEDED, "the response would have more than " + ANSWER_MAX + " elements", hint);
         }
     }
 }

@@ -152,7 +152,7 @@ final class RestForms {
             case LEADERSHIP_EVENT_KIND_OBSERVED -> "observed";
             case LEADERSHIP_EVENT_KIND_RENEWED -> "renewed";
             case LEADERSHIP_EVENT_KIND_UNSPECIFIED, UNRECOGNIZED ->
-                throw new IllegalStateException("an event of no kind");
+                throw new IllegalStateException("an event without a kind");
         };
     }
 

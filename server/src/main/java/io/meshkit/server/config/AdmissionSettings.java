@@ -15,10 +15,10 @@ final class AdmissionSettings {
                             50_000,
                             0,
                             1_000_000,
-                            "Calls per second of one identity on this node in the long run; beyond it OVERLOADED with the"
-                                    + " time to wait.")
+                            "Sustained calls per second of one identity on this node; further calls get OVERLOADED with"
+                                    + " a retry delay.")
                     .zero("any number")
-                    .hazard("low: a busy client is slowed down although the node has room")
+                    .hazard("too low: a busy client is throttled although the node has spare capacity")
                     .whileRunning(),
             number(
                             "admission.identity-burst-ops",
@@ -26,7 +26,7 @@ final class AdmissionSettings {
                             100_000,
                             1,
                             10_000_000,
-                            "Calls that an identity may make at once after a pause.")
+                            "Burst size: calls that an identity may make at once after being idle.")
                     .whileRunning(),
             number(
                             "admission.identity-calls-max",
@@ -34,11 +34,12 @@ final class AdmissionSettings {
                             4_096,
                             1,
                             1_000_000,
-                            "Calls of one identity being answered at once by this node, by whatever transport; watches do not"
+                            "Maximum calls in flight per identity on this node, over all transports; watches do not"
                                     + " count.")
                     .whileRunning(),
-            number("admission.calls-max", "calls", 8_192, 1, 1_000_000, "The same of all identities together.")
-                    .hazard("each holds memory for its request and its answer")
+            number("admission.calls-max", "calls", 8_192, 1, 1_000_000, "Maximum calls in flight on this node, for all"
+                    + " identities together.")
+                    .hazard("each call holds memory for its request and its response")
                     .whileRunning(),
             number(
                             "admission.reserved-percent",
@@ -46,7 +47,7 @@ final class AdmissionSettings {
                             10,
                             0,
                             90,
-                            "Share of admission.calls-max for keep-alives and verbs of mesh.admin alone.")
+                            "Share of admission.calls-max that is reserved for keep-alives and mesh.admin RPCs.")
                     .zero("none: under load leases may expire although their holders are alive")
                     .whileRunning());
 

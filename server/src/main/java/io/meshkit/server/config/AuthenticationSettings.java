@@ -24,25 +24,26 @@ final class AuthenticationSettings {
             text(
                             JWT + "issuer",
                             "",
-                            "Whose JWTs are credentials: their iss. Empty: no JWT is one. Every node should have the"
-                                    + " same.")
-                    .hazard("the issuer says who somebody is: whoever holds its keys can be anybody whose name begins"
-                            + " with authentication.jwt.prefix"),
-            text(JWT + "audience", "", "What their aud must name. Empty: cluster.id.")
-                    .hazard("an audience that others share: a token that was meant for them holds here, too")
+                            "Issuer (iss claim) whose JWTs are accepted. Empty: JWT authentication is off. Use the same"
+                                    + " value on every node.")
+                    .hazard("anyone with the issuer's keys can act as any principal whose name begins with"
+                            + " authentication.jwt.prefix"),
+            text(JWT + "audience", "", "Audience that the aud claim must contain. Empty: cluster.id.")
+                    .hazard("with a shared audience, tokens meant for other services are accepted here too")
                     .whileRunning(),
-            path(JWT + "jwks-file", "", "JWK Set with the issuer's public keys; this or jwks-url."),
-            text(JWT + "jwks-url", "", "https URL of it; this or jwks-file."),
-            path(JWT + "jwks-ca", "", "PEM of the authorities of that URL's server. Empty: those of the system."),
+            path(JWT + "jwks-file", "", "JWK Set file with the issuer's public keys; set either this or jwks-url."),
+            text(JWT + "jwks-url", "", "https URL of the issuer's JWK Set; set either this or jwks-file."),
+            path(JWT + "jwks-ca", "", "PEM file of the CAs that verify the server of jwks-url. Empty: the system's"
+                    + " CAs."),
             number(
                             JWT + "jwks-refresh-interval-ms",
                             "ms",
                             300_000,
                             1_000,
                             86_400_000,
-                            "How often the keys are fetched anew; a token by an unknown key has them fetched at once,"
-                                    + " at most every 10 s.")
-                    .hazard("a key that the issuer has withdrawn counts for so long")
+                            "How often the keys are refreshed. A token signed by an unknown key triggers a refresh, at"
+                                    + " most every 10 s.")
+                    .hazard("a key that the issuer has withdrawn is accepted for up to this long")
                     .whileRunning(),
             number(
                             JWT + "jwks-stale-max-ms",
@@ -50,14 +51,15 @@ final class AuthenticationSettings {
                             86_400_000,
                             0,
                             31_622_400_000L,
-                            "How long the last keys count while none can be fetched.")
+                            "How long cached keys stay valid while refreshing fails.")
                     .zero("until the node stops")
-                    .hazard("low: nobody with a JWT gets in while the issuer is away")
+                    .hazard("too low: all JWTs are refused while the issuer is unreachable")
                     .whileRunning(),
             text(
                             JWT + "algorithms",
                             "RS256,PS256,ES256",
-                            "By which they may be signed, with commas: " + String.join(", ", JwtRules.ALGORITHMS) + ".")
+                            "Accepted signature algorithms, comma-separated:"
+                                    + " " + String.join(", ", JwtRules.ALGORITHMS) + ".")
                     .whileRunning(),
             number(
                             JWT + "clock-skew-ms",
@@ -65,21 +67,20 @@ final class AuthenticationSettings {
                             30_000,
                             0,
                             300_000,
-                            "By which the issuer's clock may differ from the node's.")
-                    .zero("not at all")
+                            "Allowed difference between the issuer's clock and the node's.")
+                    .zero("none")
                     .whileRunning(),
-            number(JWT + "token-bytes-max", "bytes", 8_192, 512, 65_536, "Length of a JWT.")
+            number(JWT + "token-bytes-max", "bytes", 8_192, 512, 65_536, "Maximum size of a JWT.")
                     .whileRunning(),
             text(JWT + "principal-claim", "sub", "The claim that names the principal.")
                     .whileRunning(),
-            text(JWT + "groups-claim", "groups", "The claim that names the groups: a text or a list of texts.")
+            text(JWT + "groups-claim", "groups", "The claim that names the groups: a string or a list of strings.")
                     .whileRunning(),
             text(
                             JWT + "prefix",
                             "jwt:",
-                            "What stands before the principal and each group, in bindings and in the audit"
-                                    + " history.")
-                    .hazard("the beginning of other principals' names: the issuer could name them")
+                            "Prefix added to the principal and to each group, in bindings and in the audit history.")
+                    .hazard("if other principals' names begin with it, the issuer can impersonate them")
                     .whileRunning());
 
     /** @return null if no issuer is configured */
@@ -97,7 +98,7 @@ final class AuthenticationSettings {
             problems.add(JWT + "jwks-file or " + JWT + "jwks-url must be given, and not both");
         }
         if (!url.isEmpty() && !isHttps(url)) {
-            problems.add(JWT + "jwks-url: '" + url + "' is no https URL with a host");
+            problems.add(JWT + "jwks-url: '" + url + "' is not an https URL with a host");
         }
         String prefix = values.text(JWT + "prefix");
         if (!AccessChecks.isPrincipal(prefix + "x") || prefix.startsWith("spiffe:")) {

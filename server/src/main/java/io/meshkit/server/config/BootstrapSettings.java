@@ -22,50 +22,52 @@ final class BootstrapSettings {
             path(
                             CERTIFICATE,
                             "",
-                            "PEM of the workload CA: what this node signs workload certificates with. Its issuer,"
-                                    + " if any, follows it in the file. It must be in tls.client.ca, too. Empty: this"
-                                    + " node issues none.")
-                    .hazard("a CA that also signs servers' certificates lets this node's disk make servers"),
-            path(KEY, "", "Its unencrypted PKCS #8 key in PEM, of kind EC; for its owner alone (mode 0600).")
-                    .hazard("whoever has it can be any workload until the CA is replaced"),
+                            "PEM certificate of the workload CA, with which this node signs workload certificates,"
+                                    + " followed by its issuer, if any. It must also be in tls.client.ca. Empty: this"
+                                    + " node issues no workload certificates.")
+                    .hazard("if this CA also signs server certificates, anyone who can read this node's disk can"
+                            + " impersonate a server"),
+            path(KEY, "", "The CA's unencrypted EC key, as PKCS #8 PEM; readable only by its owner (mode 0600).")
+                    .hazard("anyone with this key can impersonate any workload until the CA is replaced"),
             toggle(
                             "bootstrap.issuer.issued-only",
                             false,
-                            "Whether a client certificate of the workload CA counts only if the registry has issued it."
-                                    + " Quorums that omnirelay makes set it.")
-                    .hazard("false: whoever has the CA's key can be any client, administrators included; true: whatever"
-                            + " else is signed with that CA is refused"),
+                            "Whether a client certificate signed by the workload CA is accepted only if the registry"
+                                    + " issued it. Quorums created by omnirelay turn this on.")
+                    .hazard("false: anyone with the CA's key can impersonate any client, including administrators;"
+                            + " true: other certificates signed by that CA are refused"),
             path(
                             MEMBER_CERTIFICATE,
                             "",
-                            "PEM of the member CA: what this node signs certificates of members with. It must be in"
-                                    + " tls.raft.ca and bootstrap.server-trust of every node and in what clients trust,"
-                                    + " and must not be in tls.client.ca. Empty: this node issues none.")
-                    .hazard("in tls.client.ca it would let whoever has its key make administrators: the node refuses"
-                            + " to issue then"),
-            path(MEMBER_KEY, "", "Its unencrypted PKCS #8 key in PEM, of kind EC; for its owner alone (mode 0600).")
-                    .hazard("whoever has it can be any member until the CA is replaced"),
+                            "PEM certificate of the member CA, with which this node signs member certificates. It must"
+                                    + " be in tls.raft.ca and bootstrap.server-trust of every node and be trusted by"
+                                    + " clients, and must not be in tls.client.ca. Empty: this node issues no member"
+                                    + " certificates.")
+                    .hazard("in tls.client.ca it would let anyone with its key create administrators, so the node then"
+                            + " refuses to issue certificates"),
+            path(MEMBER_KEY, "", "The CA's unencrypted EC key, as PKCS #8 PEM; readable only by its owner (mode 0600).")
+                    .hazard("anyone with this key can impersonate any member until the CA is replaced"),
             path(
                     TRUST,
                     "",
-                    "PEM of the CAs that the servers' certificates lead to; join tokens carry the hash of these, so"
-                            + " every node should name the same. Empty: tls.client.ca."),
+                    "PEM file of the CAs of the server certificates. Join tokens carry their hash, so use the same CAs"
+                            + " on every node. Empty: tls.client.ca."),
             number(
                     "bootstrap.member-renew-percent",
                     "%",
                     60,
                     1,
                     80,
-                    "How much of the life of this member's certificate passes before the node renews it, if the"
-                            + " registry has issued it; up to a fifth of that later, at random."),
+                    "Share of its lifetime after which the node renews its member certificate, if the registry issued"
+                            + " it. A random delay of up to a fifth of that time is added."),
             number(
                             "bootstrap.joins-per-second",
                             "joins/s",
                             20,
                             1,
                             10_000,
-                            "Joins that this node takes per second, of all tokens together; beyond it OVERLOADED with the time"
-                                    + " to wait.")
+                            "Maximum joins per second on this node, for all tokens together; further joins get"
+                                    + " OVERLOADED with a retry delay.")
                     .whileRunning());
 
     static ServerConfig.Bootstrap of(Effective values, List<String> problems) {

@@ -15,10 +15,10 @@ final class DenialSettings {
                             10_000,
                             0,
                             3_600_000,
-                            "How often a node writes the attempts that it has refused to the audit history, all in one"
-                                    + " entry.")
-                    .zero("never: they are in its log and metrics alone")
-                    .hazard("low: whoever is refused makes the history grow; high: more is lost when a node fails")
+                            "How often a node writes denied attempts to the audit history, batched in one entry.")
+                    .zero("never; they appear only in the node's log and metrics")
+                    .hazard("too low: denied callers make the history grow; too high: more attempts are lost when a"
+                            + " node fails")
                     .whileRunning(),
             number(
                             "denials.rows-per-flush-max",
@@ -26,8 +26,8 @@ final class DenialSettings {
                             32,
                             2,
                             64,
-                            "Rows of such an entry, one for each principal, credential, verb and code; more have to wait for"
-                                    + " the next one.")
+                            "Maximum rows per audit entry, one for each principal, credential, RPC and code; further"
+                                    + " rows wait for the next entry.")
                     .whileRunning(),
             number(
                             "denials.rows-held-max",
@@ -35,8 +35,8 @@ final class DenialSettings {
                             256,
                             1,
                             100_000,
-                            "Rows that a node holds until they are written; beyond it attempts are counted in one row without"
-                                    + " an actor.")
+                            "Maximum rows that a node buffers; further attempts are counted in one row without an"
+                                    + " actor.")
                     .whileRunning());
 
     static ServerConfig.Denials of(Effective values) {

@@ -19,35 +19,37 @@ final class DiscoverySettings {
                     10_000,
                     1,
                     1_000_000,
-                    "xDS streams of this node; beyond it OVERLOADED."),
+                    "Maximum xDS streams on this node; further streams get OVERLOADED."),
             Setting.number(
                     "xds.stale-ms-max",
                     "ms",
                     10_000,
                     3_000,
                     DAY_MS,
-                    "After so long without a majority the node ends its xDS streams. Their clients keep what they have,"
+                    "Time without a majority after which the node closes its xDS streams. Clients keep their resources"
                             + " and try another node."),
-            Setting.number("dns.port", "port", 0, 0, 65_535, "Where DNS is answered, on UDP and TCP.")
+            Setting.number("dns.port", "port", 0, 0, 65_535, "Port of the DNS server, on UDP and TCP.")
                     .zero("no DNS"),
-            Setting.text("dns.host", "127.0.0.1", "The address on which DNS is answered.")
-                    .hazard("DNS has no credentials: whoever reaches it can look up every service and peer"),
-            Setting.text("dns.domain", "mesh.internal", "Names are `NAME.service.` and `ID.peer.` below it."),
+            Setting.text("dns.host", "127.0.0.1", "Address that the DNS server binds.")
+                    .hazard("DNS is unauthenticated: anyone who can reach it can look up every service and peer"),
+            Setting.text("dns.domain", "mesh.internal", "DNS domain. Names have the form `NAME.service.` or `ID.peer.`,"
+                    + " followed by this domain."),
             Setting.number(
                             "dns.ttl-seconds",
                             "s",
                             5,
                             0,
                             3_600,
-                            "How long resolvers may keep an answer, also one without records.")
-                    .zero("not at all"),
+                            "How long resolvers may cache an answer, including a negative one.")
+                    .zero("no caching"),
             Setting.number(
                             "dns.stale-ms-max",
                             "ms",
                             DAY_MS,
                             3_000,
                             365 * DAY_MS,
-                            "So long a node without a majority answers what it last knew; then SERVFAIL.")
+                            "How long a node without a majority answers from its last known state; after that it"
+                                    + " answers SERVFAIL.")
                     .hazard("low: no name resolves while the quorum is down"));
 
     static ServerConfig.Xds xds(Effective values) {

@@ -18,7 +18,7 @@ final class JournalSettings {
                             10_000,
                             1,
                             1_000_000,
-                            "Watches open at one time; beyond it OVERLOADED.")
+                            "Maximum open watches; further watches get OVERLOADED.")
                     .whileRunning(),
             number(
                             "watch.buffer-revisions-max",
@@ -26,25 +26,29 @@ final class JournalSettings {
                             4_096,
                             1,
                             1_000_000,
-                            "Newest revisions kept in memory for all watches; who is further behind reads the journal.")
-                    .hazard("low: watches that are a little slow read the store"),
+                            "Newest revisions kept in memory for all watches; a watch that is further behind reads the"
+                                    + " journal.")
+                    .hazard("too low: slightly slow watches have to read the store"),
             number(
                             "watch.buffer-bytes-max",
                             "bytes",
                             32 * MIB,
                             64 * KIB,
                             4L * 1024 * MIB,
-                            "The same in bytes of journal; encoded forms take up to four times as much.")
+                            "Maximum size of the watch buffer, in journal bytes; the encoded forms take up to four"
+                                    + " times as much.")
                     .whileRunning(),
-            number("watch.catch-ups-max", "watches", 4, 1, 256, "Watches that read the store at one time."),
+            number("watch.catch-ups-max", "watches", 4, 1, 256, "Maximum watches that catch up from the store at the"
+                    + " same time."),
             number(
                             "watch.bookmark-interval-ms",
                             "ms",
                             10_000,
                             100,
                             30_000,
-                            "Longest silence of a watch, and how often its caller's rights are checked again.")
-                    .hazard("high: connections that look idle are cut on the way")
+                            "Longest time without a message on a watch, and how often its caller's permissions are"
+                                    + " checked again.")
+                    .hazard("too high: connections that look idle are closed by intermediaries")
                     .whileRunning(),
             number(
                             "journal.revisions-max",
@@ -52,11 +56,12 @@ final class JournalSettings {
                             10_000_000,
                             0,
                             1_000_000_000_000L,
-                            "Audit entries kept, which are also the change feed. The leader's setting counts.")
+                            "Maximum revisions kept in the journal, which is the audit history and the change feed. The"
+                                    + " leader's setting applies.")
                     .zero("any number")
-                    .hazard("low: watches that were away are told COMPACTED and start over")
+                    .hazard("too low: watches that resume get COMPACTED and must start over")
                     .whileRunning(),
-            number("journal.bytes-max", "bytes", 8L * 1024 * MIB, 0, 1L << 50, "The same in bytes.")
+            number("journal.bytes-max", "bytes", 8L * 1024 * MIB, 0, 1L << 50, "Maximum size of the journal.")
                     .zero("any size")
                     .whileRunning(),
             number(
@@ -65,7 +70,7 @@ final class JournalSettings {
                             90L * 24 * 3_600_000,
                             0,
                             100L * 365 * 24 * 3_600_000,
-                            "Age at which an audit entry goes.")
+                            "Age at which a journal entry is compacted.")
                     .zero("never")
                     .whileRunning(),
             number(
@@ -74,7 +79,7 @@ final class JournalSettings {
                             1_000,
                             10,
                             3_600_000,
-                            "How often the leader looks whether something is to go.")
+                            "How often the leader checks whether the journal needs compaction.")
                     .whileRunning());
 
     static ServerConfig.Watch watch(Effective values) {

@@ -15,8 +15,8 @@ final class LeasesSettings {
                             30_000,
                             1_000,
                             86_400_000,
-                            "How long a peer stays suspect after its lease's TTL before it has left. The leader's"
-                                    + " value counts.")
+                            "How long a peer stays suspect after its lease's TTL before its status becomes left. The"
+                                    + " leader's setting applies.")
                     .hazard("low: a restart of a peer or a short partition makes it leave")
                     .whileRunning(),
             number(
@@ -25,9 +25,10 @@ final class LeasesSettings {
                             5_000,
                             500,
                             600_000,
-                            "How often what remains of a silent lease is written to the log, so that a change of leader"
-                                    + " does not start it anew. A lease is silent from half its TTL on.")
-                    .hazard("high: a lease can outlive its holder by so much per change of leader")
+                            "How often the remaining time of a silent lease is written to the log, so that a leader"
+                                    + " change does not reset it. A lease is silent after half its TTL without a"
+                                    + " keep-alive.")
+                    .hazard("too high: a lease can outlive its holder by this long per leader change")
                     .whileRunning(),
             number(
                             "leases.expiry-guard-percent",
@@ -35,8 +36,9 @@ final class LeasesSettings {
                             30,
                             0,
                             100,
-                            "If more of the peers would expire within the guard's window, none does, until they are"
-                                    + " kept alive again or an operator releases the guard.")
+                            "Mass-expiry guard: if more than this share of the peers would expire within the guard's"
+                                    + " window, none expires until they are kept alive again or an operator releases"
+                                    + " the guard.")
                     .zero("no guard")
                     .whileRunning(),
             number(
@@ -45,9 +47,10 @@ final class LeasesSettings {
                             10,
                             1,
                             1_000_000,
-                            "So many peers may expire within the window in any case.")
+                            "Number of peers that may always expire within the guard's window.")
                     .whileRunning(),
-            number("leases.expiry-guard-window-ms", "ms", 30_000, 1_000, 3_600_000, "What the guard counts as at once.")
+            number("leases.expiry-guard-window-ms", "ms", 30_000, 1_000, 3_600_000, "Window within which the"
+                    + " mass-expiry guard counts expiries.")
                     .whileRunning());
 
     static ServerConfig.Leases of(Effective values) {

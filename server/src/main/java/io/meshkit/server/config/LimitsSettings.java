@@ -22,7 +22,7 @@ final class LimitsSettings {
                             10_000,
                             100,
                             600_000,
-                            "Deadline of a call that names none, and the most that any may take.")
+                            "Default and maximum deadline of a call.")
                     .whileRunning(),
             number("limits.leader-wait-ms", "ms", 3_000, 0, 60_000, "How long a call waits for a leader to be elected.")
                     .zero("fail at once with NO_LEADER")
@@ -43,9 +43,9 @@ final class LimitsSettings {
                             64 * MIB,
                             0,
                             10L * 1024 * MIB,
-                            "Rate at which a checkpoint is sent to another member.")
+                            "Maximum rate at which a checkpoint is sent to another member.")
                     .zero("no limit")
-                    .hazard("no limit can starve the log of disk and network")
+                    .hazard("without a limit, a transfer can starve the Raft log of disk and network bandwidth")
                     .whileRunning(),
             number(
                             "limits.shutdown-timeout-ms",
@@ -54,7 +54,7 @@ final class LimitsSettings {
                             0,
                             300_000,
                             "How long a shutdown waits for calls in flight.")
-                    .zero("cut them off")
+                    .zero("cancel them immediately")
                     .whileRunning(),
             number(
                             "limits.connections-max",
@@ -63,7 +63,7 @@ final class LimitsSettings {
                             1,
                             MIB,
                             "Connections per listener; more are closed on arrival.")
-                    .hazard("each takes a file handle: raise the limit of the process with it"),
+                    .hazard("each connection takes a file descriptor, so raise the process's limit too"),
             number(
                     "limits.streams-per-connection-max",
                     "streams",
@@ -77,29 +77,29 @@ final class LimitsSettings {
                     8_192,
                     1,
                     MIB,
-                    "Requests of REST and calls of gRPC on the HTTPS port being answered at once, and as many calls on"
-                            + " sessions; beyond it OVERLOADED."),
+                    "Maximum REST requests and gRPC calls in flight on the HTTPS port, and the same number of session"
+                            + " calls; further ones get OVERLOADED."),
             number(
                     "limits.session-calls-max",
                     "calls",
                     1_024,
                     1,
                     64 * KIB,
-                    "Calls being answered at once on one session; beyond it OVERLOADED."),
+                    "Maximum calls in flight on one session; further calls get OVERLOADED."),
             number(
                     "limits.session-frame-calls-max",
                     "calls",
                     256,
                     1,
                     64 * KIB,
-                    "Calls in one frame of a session; beyond it the session is ended."),
+                    "Maximum calls in one frame of a session; a frame with more closes the session."),
             number(
                     "limits.idle-timeout-ms",
                     "ms",
                     60_000,
                     1_000,
                     86_400_000,
-                    "An HTTPS connection, TCP or QUIC, without a request for so long is closed."),
+                    "Time without a request after which an HTTPS connection (TCP or QUIC) is closed."),
             toggle("http3.enabled", true, "Whether HTTP/3 is served, on the UDP port of listen.https-port."),
             number(
                             "http3.stream-window-bytes",
@@ -107,7 +107,7 @@ final class LimitsSettings {
                             256 * KIB,
                             16 * KIB,
                             16 * MIB,
-                            "What a caller may send ahead on one stream.")
+                            "HTTP/3 flow-control window of one stream.")
                     .hazard("low: slow uploads over long distances"),
             number(
                             "http3.connection-window-bytes",
@@ -115,23 +115,23 @@ final class LimitsSettings {
                             4 * MIB,
                             16 * KIB,
                             64 * MIB,
-                            "The same for all streams of a connection; at least http3.stream-window-bytes.")
-                    .hazard("times limits.connections-max it is memory that callers can fill"),
+                            "HTTP/3 flow-control window of a whole connection; at least http3.stream-window-bytes.")
+                    .hazard("callers can fill this much memory, multiplied by limits.connections-max"),
             number(
                     "http3.resets-max",
                     "streams",
                     10_000,
                     10,
                     1_000_000,
-                    "Streams that a caller may break off on one connection before it must make a new one."),
+                    "Streams that a caller may reset on one connection before it must reconnect."),
             number(
                             "http3.retry-token-seconds",
                             "s",
                             10,
                             1,
                             300,
-                            "How long a caller's address stays proven before it must have connected.")
-                    .hazard("long: a token that was overheard can be used for longer"));
+                            "Lifetime of a QUIC retry token, which validates a caller's address.")
+                    .hazard("too high: an intercepted token can be used for longer"));
 
     static ServerConfig.Limits of(Effective values) {
         return new ServerConfig.Limits(

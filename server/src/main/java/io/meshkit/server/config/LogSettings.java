@@ -14,7 +14,8 @@ final class LogSettings {
     private LogSettings() {}
 
     static final List<Setting> ALL = List.of(
-            choice("log.level", "info", List.of("error", "warn", "info", "debug", "trace"), "What is logged at least.")
+            choice("log.level", "info", List.of("error", "warn", "info", "debug", "trace"), "Minimum level that is"
+                    + " logged.")
                     .whileRunning(),
             path("log.directory", "log", "Directory of the log file server.jsonl."),
             number(
@@ -23,7 +24,8 @@ final class LogSettings {
                     64 * MIB,
                     MIB,
                     1024 * MIB,
-                    "Size at which a log file is rolled; the console's, too, if it is appended to a file in log.directory."),
+                    "Size at which a log file is rolled; also applies to console output that is appended to a file in"
+                            + " log.directory."),
             number("log.files-max", "files", 8, 1, 20, "Rolled files to keep."));
 
     static ServerConfig.Log of(Effective values) {

@@ -11,6 +11,6 @@ final class MetricsSettings {
     static final List<Setting> ALL = List.of(toggle(
             "metrics.former-names",
             true,
-            "Shows metrics under their former names, too, for dashboards made for release 1657bbb. A later release will have"
-                    + " it off by default."));
+            "Also exports metrics under their former names, for dashboards made for release 1657bbb. A later release"
+                    + " will turn this off by default."));
 }

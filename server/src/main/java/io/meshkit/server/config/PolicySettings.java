@@ -21,44 +21,51 @@ public final class PolicySettings {
             toggle(
                             "transport-policy.live",
                             true,
-                            "Whether the registry's config document transport-policy narrows and excepts, too.")
-                    .hazard("false is the way out when that document locks you out, and ignores it on this node")
+                            "Whether the restrictions and exceptions in the config document transport-policy also"
+                                    + " apply.")
+                    .hazard("if that document locks you out, set false to ignore it on this node")
                     .whileRunning(),
-            text("transport-policy.categories[].name", null, "Category that is narrowed; see docs/transport.md.")
+            text("transport-policy.categories[].name", null, "Category to restrict; see docs/transport.md.")
                     .whileRunning(),
             text(
                             "transport-policy.categories[].transports",
                             "",
-                            "What it still allows, with commas: http3, grpc-h3, grpc, http2, http1. Empty: all.")
+                            "Allowed transports, comma-separated: http3, grpc-h3, grpc, http2, http1. Empty: all.")
                     .whileRunning(),
             text(
                             "transport-policy.categories[].encodings",
                             "",
-                            "What it still allows, with commas: protobuf, json, raw. Empty: all.")
+                            "Allowed encodings, comma-separated: protobuf, json, raw. Empty: all.")
                     .whileRunning(),
-            text("transport-policy.endpoints[].name", null, "Endpoint that offers only what follows.")
+            text("transport-policy.endpoints[].name", null, "Endpoint to restrict.")
                     .whileRunning(),
-            text("transport-policy.endpoints[].transports", "", "As of a category. Empty: all.")
+            text("transport-policy.endpoints[].transports", "", "Allowed values, written as for a category. Empty:"
+                    + " all.")
                     .whileRunning(),
-            text("transport-policy.endpoints[].encodings", "", "As of a category. Empty: all.")
+            text("transport-policy.endpoints[].encodings", "", "Allowed values, written as for a category. Empty: all.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].endpoint", "", "Endpoint that it is for, or else the category.")
+            text("transport-policy.exceptions[].endpoint", "", "Endpoint to which the exception applies; set either"
+                    + " this or category.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].category", "", "Category that it is for, or else the endpoint.")
+            text("transport-policy.exceptions[].category", "", "Category to which the exception applies; set either"
+                    + " this or endpoint.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].transports", "", "What it allows. Empty: what is allowed anyway.")
+            text("transport-policy.exceptions[].transports", "", "Values that the exception allows. Empty: those that"
+                    + " are already allowed.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].encodings", "", "What it allows. Empty: what is allowed anyway.")
+            text("transport-policy.exceptions[].encodings", "", "Values that the exception allows. Empty: those that"
+                    + " are already allowed.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].approved-by", "", "Who answers for it; must be given.")
+            text("transport-policy.exceptions[].approved-by", "", "Who approved the exception; required.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].reason", "", "Why; must be given.")
+            text("transport-policy.exceptions[].reason", "", "Reason for the exception; required.")
                     .whileRunning(),
             text(
                             "transport-policy.exceptions[].expires",
                             "",
-                            "Until when, in RFC 3339, at most 366 days ahead; must be given.")
-                    .hazard("the node does not start again after it, and calls that need the exception are refused")
+                            "When the exception expires, in RFC 3339, at most 366 days ahead; required.")
+                    .hazard("after it expires, the node refuses to start, and calls that need the exception are"
+                            + " refused")
                     .whileRunning());
 
     /** Whether HTTP/3 is served: what is not served cannot be called. */

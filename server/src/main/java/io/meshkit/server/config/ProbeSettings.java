@@ -15,7 +15,7 @@ final class ProbeSettings {
                             60_000,
                             0,
                             DAY_MS,
-                            "Of the probes `quorum`, `disk` and `certificates`.")
+                            "Interval of the built-in probes `quorum`, `disk` and `certificates`.")
                     .zero("they do not run"),
             Setting.number(
                             "probes.canary-interval-ms",
@@ -29,11 +29,13 @@ final class ProbeSettings {
             Setting.path(
                     "probes.file",
                     "",
-                    "YAML with more probes, read at the start; one with the name of those above takes its place."),
+                    "YAML file with more probes, read at startup; a probe with the name of a built-in one replaces"
+                            + " it."),
             Setting.toggle(
                             "chaos.enabled",
                             false,
-                            "Whether the node takes part in experiments; they need it on all members. Turning it off ends one.")
+                            "Whether the node takes part in chaos experiments, which need it on all members. Turning it"
+                                    + " off stops a running experiment.")
                     .hazard("an administrator can slow down or restart this node")
                     .whileRunning());
 

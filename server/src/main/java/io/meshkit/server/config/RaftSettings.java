@@ -23,71 +23,77 @@ final class RaftSettings {
                             1_000,
                             50,
                             60_000,
-                            "A member that hears no leader for so long may start an election.")
-                    .hazard("below about 500 ms, load or a pause of the JVM costs the leader its term"),
+                            "Lower bound of the random election timeout: time without a leader after which a member may"
+                                    + " start an election.")
+                    .hazard("below about 500 ms, load or a JVM pause causes leader elections"),
             number(
                     "raft.election-timeout-max-ms",
                     "ms",
                     2_000,
                     100,
                     120_000,
-                    "Upper end of the random election timeout; a leader cut off for so long steps down."),
+                    "Upper bound of the random election timeout; a leader that is cut off for this long steps down."),
             number(
                     "raft.first-election-timeout-min-ms",
                     "ms",
                     300,
                     50,
                     60_000,
-                    "The same after a start, until a leader is heard of."),
+                    "Lower bound of the election timeout after startup, until the member hears from a leader."),
             number(
                     "raft.first-election-timeout-max-ms",
                     "ms",
                     600,
                     100,
                     120_000,
-                    "Upper end of the first election timeout."),
+                    "Upper bound of the first election timeout."),
             toggle(
                     "raft.early-election",
                     true,
-                    "Stand for election at once, without the timeout, when the leader's process is gone and a majority"
-                            + " says so."),
+                    "Start an election without waiting for the timeout when a majority confirms that the leader's"
+                            + " process is gone."),
             toggle(
                     "raft.links",
                     true,
-                    "Reach members that are up to date without gRPC, on the same port. Off: slower, and only TLS on that port."),
+                    "Replicate to up-to-date members over a direct link on the Raft port instead of gRPC. Off: slower,"
+                            + " and only TLS on that port."),
             number(
                     "raft.request-timeout-ms",
                     "ms",
                     5_000,
                     100,
                     60_000,
-                    "Longest wait for one Raft call between members."),
+                    "Timeout of one Raft call between members."),
             number(
                     "raft.read-round-timeout-ms",
                     "ms",
                     1_000,
                     50,
                     60_000,
-                    "A member that does not confirm the leader's term by then does not count."),
-            number("raft.entry-commands-max", "commands", 256, 1, 8_192, "Mutations packed into one log entry."),
-            number("raft.entry-bytes-max", "bytes", 512 * KIB, KIB, 2 * MIB, "Packing stops at this size."),
-            number("raft.entries-in-flight-max", "entries", 1, 1, 64, "Entries proposed and not yet applied.")
-                    .hazard("more makes the entries smaller, not the throughput larger"),
+                    "How long a linearizable read waits for a member to confirm the leader's term."),
+            number("raft.entry-commands-max", "commands", 256, 1, 8_192, "Maximum mutations batched into one log"
+                    + " entry."),
+            number("raft.entry-bytes-max", "bytes", 512 * KIB, KIB, 2 * MIB, "Size at which no more mutations are added"
+                    + " to a log entry."),
+            number("raft.entries-in-flight-max", "entries", 1, 1, 64, "Maximum log entries that are proposed but not"
+                    + " yet applied.")
+                    .hazard("a higher value makes entries smaller without raising throughput"),
             number(
                     "raft.queue-commands-max",
                     "commands",
                     8_192,
                     1,
                     1_000_000,
-                    "Mutations waiting for a place in an entry; beyond it OVERLOADED."),
-            number("raft.queue-bytes-max", "bytes", 64 * MIB, 4 * MIB, 1024 * MIB, "The same in bytes."),
+                    "Maximum mutations queued for the log; further mutations get OVERLOADED."),
+            number("raft.queue-bytes-max", "bytes", 64 * MIB, 4 * MIB, 1024 * MIB, "Maximum size of the mutations"
+                    + " queued for the log."),
             number(
                             "raft.free-space-bytes-min",
                             "bytes",
                             256 * MIB,
                             0,
                             1024L * 1024 * MIB,
-                            "With less free disk the node does not start.")
+                            "Free disk space that the node needs to start.")
                     .zero("not checked")
                     .hazard("a full disk stops the log until a restart"),
             number(
@@ -104,7 +110,7 @@ final class RaftSettings {
                             2 * MIB,
                             KIB,
                             1024L * 1024 * MIB,
-                            "The same in bytes, for a snapshot at most every 30 s.")
+                            "Log bytes between two snapshots; triggers a snapshot at most every 30 s.")
                     .hazard("high: long replay after a crash"),
             number(
                     "raft.snapshot-interval-ms",
@@ -112,7 +118,7 @@ final class RaftSettings {
                     600_000,
                     1_000,
                     86_400_000,
-                    "Longest time with entries that no snapshot covers."),
+                    "Longest time that a log entry stays without a snapshot that covers it."),
             number(
                             "raft.log-entries-kept",
                             "entries",
@@ -127,24 +133,26 @@ final class RaftSettings {
                             128 * MIB,
                             MIB,
                             1024L * 1024 * MIB,
-                            "Fewer are kept if they are this large, unless only their number is set.")
-                    .hazard("high: a long start, which reads all of the log"),
+                            "Maximum size of the log entries kept for members that lag; ignored if only"
+                                    + " raft.log-entries-kept is set.")
+                    .hazard("too high: slow startup, which reads the whole log"),
             number(
                             "raft.log-entries-held-max",
                             "entries",
                             1_000_000,
                             0,
                             1_000_000_000,
-                            "Log entries that a leader keeps beyond that for a member that answers and is catching up.")
+                            "Additional log entries that a leader keeps for a reachable member that is catching up.")
                     .zero("none: under load, a member that returns may fetch checkpoints for ever")
-                    .hazard("what is held takes disk on the leader"),
+                    .hazard("the additional entries take disk space on the leader"),
             number(
                     "raft.log-segment-bytes-max",
                     "bytes",
                     16 * MIB,
                     8 * KIB,
                     1024 * MIB,
-                    "Size of a log file; log is dropped by whole files, and the newest are in memory, too."));
+                    "Size of a log segment file. The log is purged in whole segments, and the newest ones are also kept"
+                            + " in memory."));
 
     /** The largest log entry that Ratis accepts. */
     private static final int LOG_ENTRY_BYTES_MAX = 4 * MIB;

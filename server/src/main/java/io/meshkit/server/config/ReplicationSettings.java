@@ -16,11 +16,12 @@ final class ReplicationSettings {
             Setting.path(
                     CERTIFICATE,
                     "",
-                    "PEM of the client certificate by which this node calls other regions; its SPIFFE id is the same on all nodes of"
-                            + " a region. Read again for each connection. Empty: the node cannot replicate."),
-            Setting.path(KEY, "", "Its unencrypted PKCS #8 key in PEM.")
-                    .hazard("whoever has it can read the other regions, and make their primary step down"),
-            Setting.path(CA, "", "PEM of the CAs that the server certificates of the other regions lead to."));
+                    "PEM of the client certificate with which this node calls other regions; its SPIFFE id is the same"
+                            + " on all nodes of a region. Read again for each connection. Empty: the node cannot"
+                            + " replicate."),
+            Setting.path(KEY, "", "The certificate's unencrypted private key, as PKCS #8 PEM.")
+                    .hazard("anyone with this key can read the other regions, and make their primary step down"),
+            Setting.path(CA, "", "PEM file of the CAs that verify the server certificates of the other regions."));
 
     static ServerConfig.@Nullable Tls of(Effective values, List<String> problems) {
         List<String> missing = Stream.of(CERTIFICATE, KEY, CA)

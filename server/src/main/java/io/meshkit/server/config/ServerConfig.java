@@ -269,7 +269,8 @@ public record ServerConfig(
         origins.stream()
                 .filter(origin -> !ORIGIN.matcher(origin).matches())
                 .forEach(origin -> problems.add("listen.cors-origins: '" + origin
-                        + "' is no origin: scheme, host and port alone, as in https://console.example.org:8443, or *"));
+                        + "' is not an origin: give only scheme, host and port, as in https://console.example.org:8443,"
+                        + " or *"));
         return origins;
     }
 
@@ -305,7 +306,7 @@ public record ServerConfig(
         Set<String> names = new HashSet<>();
         for (Member member : members) {
             if (!NODE_ID.matcher(member.node()).matches()) {
-                problems.add("members: '" + member.node() + "' is no node id: 1–63 of A–Z a–z 0–9 . _ -");
+                problems.add("members: '" + member.node() + "' is not a valid node id: 1–63 of A–Z a–z 0–9 . _ -");
             }
             if (!names.add(member.node())) {
                 problems.add("members: " + member.node() + " is listed twice");

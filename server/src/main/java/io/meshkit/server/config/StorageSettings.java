@@ -19,14 +19,14 @@ final class StorageSettings {
                     64 * MIB,
                     MIB,
                     1024L * 1024 * MIB,
-                    "Memory for blocks of the store, write buffers included."),
+                    "Size of the store's block cache, including write buffers."),
             number(
                             "storage.write-buffer-bytes-max",
                             "bytes",
                             32 * MIB,
                             64 * KIB,
                             64L * 1024 * MIB,
-                            "Writes not yet flushed; at most storage.block-cache-bytes.")
+                            "Maximum size of writes that are not yet flushed; at most storage.block-cache-bytes.")
                     .hazard("high: long replay at start; low: many small files"),
             number(
                             "storage.recent-rows-bytes-max",
@@ -34,8 +34,8 @@ final class StorageSettings {
                             32 * MIB,
                             0,
                             1024L * MIB,
-                            "Rows last read or written that applying the log finds in the heap.")
-                    .zero("none is kept"),
+                            "Size of the heap cache of recently read or written rows, used when applying the log.")
+                    .zero("no cache"),
             number("storage.open-files-max", "files", 512, 16, 1_000_000, "Table files kept open."),
             number("storage.background-jobs", "threads", 2, 1, 64, "Concurrent flushes and compactions."),
             number(
@@ -44,10 +44,10 @@ final class StorageSettings {
                             512 * MIB,
                             0,
                             1024L * 1024 * MIB,
-                            "With less free disk than this and what the next compactions take for a while"
-                                    + " (`meshkit_disk_compaction_bytes`) the node's disk is low: as the leader it"
-                                    + " refuses what adds, until a quarter of this more is free. A checkpoint of another"
-                                    + " member is fetched only if so much stays free.")
+                            "The node's disk is low when its free space is less than this plus the temporary space for"
+                                    + " the next compactions (`meshkit_disk_compaction_bytes`). The leader then refuses"
+                                    + " mutations that add data, until another quarter of this value is free. A"
+                                    + " checkpoint is fetched from another member only if this much stays free.")
                     .zero("not checked")
                     .hazard("low: a write fails first, and halts the node")
                     .whileRunning(),
@@ -57,7 +57,7 @@ final class StorageSettings {
                             1_000,
                             10,
                             60_000,
-                            "How often the free space is looked at; a leader also asks the other members.")
+                            "How often free disk space is checked; a leader also asks the other members.")
                     .whileRunning());
 
     static ServerConfig.Storage of(Effective values, List<String> problems) {

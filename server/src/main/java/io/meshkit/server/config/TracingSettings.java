@@ -24,7 +24,8 @@ final class TracingSettings {
                             0,
                             0,
                             1_000_000,
-                            "How many of a million calls without a `traceparent` are traced. For a call with one, its caller has decided.")
+                            "How many of a million calls without a `traceparent` are traced. A call with one follows"
+                                    + " its caller's sampling decision.")
                     .zero("only callers begin traces"));
 
     static ServerConfig.@Nullable Traces of(Effective values, List<String> problems) {

@@ -119,7 +119,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             if (role == RegionRole.REGION_ROLE_BACKFILLING || role == RegionRole.REGION_ROLE_INVALIDATED) {
                 throw new RegistryException(Errors.precondition(
                         "this region does not have the primary's records",
-                        "ask another region; omnirelay mesh replication status says more"));
+                        "ask another region; omnirelay mesh replication status shows details"));
             }
             return catalog.update(view, taken);
         }
@@ -148,9 +148,9 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             }
             return true;
         } catch (RegistryException e) {
-            LOG.debug("services stay as they are: {}", e.getMessage());
+            LOG.debug("failed to refresh services: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("services stay as they are, until the next try", e);
+            LOG.warn("failed to refresh services; will retry", e);
         }
         return false;
     }

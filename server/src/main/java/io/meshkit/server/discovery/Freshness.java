@@ -51,7 +51,7 @@ public final class Freshness implements AutoCloseable {
         try {
             confirm(Deadline.inMs(CONFIRM_MS));
         } catch (RuntimeException e) {
-            LOG.debug("the services cannot be confirmed: {}", e.getMessage());
+            LOG.debug("failed to confirm that services are current: {}", e.getMessage());
         }
     }
 

@@ -53,9 +53,9 @@ public final class DiskGate {
         long limit = was ? min + min / RESUME_SHARE : min;
         low = min > 0 && free < limit + compaction;
         if (low && !was) {
-            LOG.warn("disk low: {}: while this node leads, mutations that add are refused", shortage());
+            LOG.warn("disk low: {}: while this node leads, mutations that add data are refused", shortage());
         } else if (was && !low) {
-            LOG.info("disk low no more: {} bytes free", free);
+            LOG.info("disk is no longer low: {} bytes free", free);
         }
     }
 
@@ -71,7 +71,8 @@ public final class DiskGate {
         membersLow = lowOnes;
         majorityHasRoom = lowOnes == 0 || roomy >= majority;
         if (had && !majorityHasRoom) {
-            LOG.warn("disk low on {} other members: no majority has room, so mutations that add are refused", lowOnes);
+            LOG.warn("disk low on {} other members: no majority has room, so mutations that add data are"
+                    + " refused", lowOnes);
         } else if (!had && majorityHasRoom) {
             LOG.info("a majority has room on its disks again");
         }
@@ -125,8 +126,9 @@ public final class DiskGate {
                 : "the disks of " + membersLow + " other members are low, so that no majority has room";
         throw new RegistryException(RegistryException.detail(
                         ErrorCode.OVERLOADED,
-                        why + ": what adds is refused",
-                        "free space on the disk, or remove records; reads and removals go on, and it clears by itself")
+                        why + ": mutations that add data are refused",
+                        "free space on the disk, or remove records; reads and removals still work, and the condition"
+                                + " clears automatically")
                 .setRetryDelay(RegistryException.millis(RETRY_DELAY_MS))
                 .build());
     }

@@ -66,7 +66,7 @@ public final class DiskWatch implements AutoCloseable {
             try {
                 look();
             } catch (RuntimeException e) {
-                LOG.error("the free space cannot be looked at", e);
+                LOG.error("failed to check free disk space", e);
             }
             try {
                 Pause.of(intervalMs);

@@ -100,7 +100,7 @@ final class DnsResponder {
         try {
             return current.getAsBoolean() ? lookUp(question, response) : Rcode.SERVFAIL;
         } catch (RuntimeException e) {
-            LOG.error("DNS cannot answer {}", question, e);
+            LOG.error("failed to answer DNS query {}", question, e);
             return Rcode.SERVFAIL;
         }
     }

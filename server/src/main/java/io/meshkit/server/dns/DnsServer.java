@@ -61,7 +61,7 @@ public final class DnsServer implements AutoCloseable {
                 throw new BindFailedException("dns", config.host(), config.port(), bound.cause());
             }
         }
-        LOG.info("answers DNS for {} on {}:{}", config.domain(), config.host(), config.port());
+        LOG.info("serving DNS for {} on {}:{}", config.domain(), config.host(), config.port());
         return server;
     }
 

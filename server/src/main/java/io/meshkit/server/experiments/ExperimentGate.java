@@ -45,11 +45,11 @@ public record ExperimentGate(SteadyState steady) {
         String leader = steady.replica().leader().map(NodeId::value).orElse("");
         Optional.ofNullable(steady.ask(List.of()).problem())
                 .ifPresent(problem -> refuse(
-                        "no experiment now: " + problem,
+                        "cannot start an experiment now: " + problem,
                         "all members must have chaos.enabled, be ready, and pass their steady probes"));
         if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_TRANSFER
                 && !plan.getNodesList().equals(List.of(leader))) {
-            refuse("only the leader can hand over", "name " + leader);
+            refuse("only the leader can transfer leadership", "name " + leader);
         }
     }
 

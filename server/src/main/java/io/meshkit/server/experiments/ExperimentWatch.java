@@ -213,7 +213,7 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
             }
             begun = true;
             LOG.warn(
-                    "experiment {} of {} hurts this node for {} ms: {}",
+                    "experiment {} of {} injects a fault into this node for {} ms: {}",
                     experiment.getNumber(),
                     experiment.getStartedBy(),
                     end.remainingMs(),

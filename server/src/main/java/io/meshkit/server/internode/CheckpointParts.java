@@ -47,8 +47,8 @@ final class CheckpointParts implements Iterator<CheckpointPart>, AutoCloseable {
         } catch (TimeoutException e) {
             throw RegistryException.of(
                     ErrorCode.DEADLINE_EXCEEDED,
-                    "no part of it came for " + partMs / 1_000 + " s",
-                    "look at the disk of the member that sends it");
+                    "no data was received for " + partMs / 1_000 + " s",
+                    "check the disk of the member that sends it");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "this node is shutting down", "");

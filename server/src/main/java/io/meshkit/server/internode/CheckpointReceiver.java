@@ -123,7 +123,7 @@ final class CheckpointReceiver {
     private void end(byte[] sha256) throws IOException {
         OpenFile file = file();
         byte[] hash = file.content.digest();
-        check(file.missingBytes == 0, file.path + " has not the size announced");
+        check(file.missingBytes == 0, file.path + " does not have the announced size");
         check(MessageDigest.isEqual(hash, sha256), file.path + " does not match its SHA-256");
         file.channel.force(true);
         file.channel.close();

@@ -180,10 +180,10 @@ final class CheckpointSender {
         private void send(CheckpointPart part) throws IOException, InterruptedException {
             while (!observer.isReady()) {
                 if (observer.isCancelled()) {
-                    throw new IOException("the receiver has gone");
+                    throw new IOException("the receiver has disconnected");
                 }
                 if (!ready.tryAcquire(takeMs, TimeUnit.MILLISECONDS)) {
-                    throw new IOException("the receiver has taken nothing for " + takeMs + " ms");
+                    throw new IOException("the receiver has read nothing for " + takeMs + " ms");
                 }
             }
             observer.onNext(part);
@@ -194,7 +194,7 @@ final class CheckpointSender {
                 double dueNanos = sentBytes * 1e9 / bytesPerSecond;
                 long aheadNanos = (long) dueNanos - (System.nanoTime() - startedNanos);
                 if (aheadNanos > 0 && gone.await(aheadNanos, TimeUnit.NANOSECONDS)) {
-                    throw new IOException("the receiver has gone");
+                    throw new IOException("the receiver has disconnected");
                 }
             }
         }

@@ -166,7 +166,7 @@ public final class GrpcPeerRpc
                         isUnknownThere(failure)
                                 ? RegistryException.of(
                                         ErrorCode.PRECONDITION_FAILED,
-                                        leader + " leads, and its version knows no feature levels",
+                                        leader + " is the leader, and its version does not support feature levels",
                                         "upgrade it first")
                                 : failure));
     }

@@ -96,7 +96,8 @@ public final class MemberChannels implements AutoCloseable {
         String address = directory
                 .nodeAddress(member)
                 .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NO_LEADER, "it is not known where " + member + " is", "try again in a moment"));
+                        ErrorCode.NO_LEADER, "the address of " + member + " is"
+                                + " unknown", "try again in a moment"));
         Link link = links.compute(member, (node, known) -> {
             if (known != null && known.address().equals(address)) {
                 return known;
@@ -121,7 +122,7 @@ public final class MemberChannels implements AutoCloseable {
         try {
             lookAtAll();
         } catch (RuntimeException e) {
-            LOG.error("the connections to the other members cannot be looked at", e);
+            LOG.error("failed to check the connections to the other members", e);
         }
     }
 

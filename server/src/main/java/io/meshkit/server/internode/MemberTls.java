@@ -84,7 +84,7 @@ public final class MemberTls {
     /** For Ratis, which creates its TLS contexts only once. */
     public RaftTls.Live raft() {
         return new RaftTls.Live(
-                raft.keyManager(), new StandingTrust(raft.trustManager(), standing, toRaftPorts), standing);
+                raft.keyManager(), new RevocationTrustManager(raft.trustManager(), standing, toRaftPorts), standing);
     }
 
     /**
@@ -120,7 +120,7 @@ public final class MemberTls {
         try {
             return client(tls.main(), config.spiffeId(node)::equals);
         } catch (SSLException | GeneralSecurityException e) {
-            throw new IllegalStateException("the TLS material of the member does not hold any more", e);
+            throw new IllegalStateException("the TLS material of the member is no longer valid", e);
         }
     }
 
@@ -131,7 +131,7 @@ public final class MemberTls {
             String anyNode = config.spiffeId("");
             return new Contexts(server(tls.main(), id -> id.startsWith(anyNode)), tls, new ConcurrentHashMap<>());
         } catch (SSLException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("The TLS material of the member does not hold: " + e.getMessage(), e);
+            throw new IllegalArgumentException("The TLS material of the member is not valid: " + e.getMessage(), e);
         }
     }
 

@@ -94,7 +94,7 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
     }
 
     private RegistryException notLeading(String message) {
-        return new RegistryException(RegistryException.detail(ErrorCode.NO_LEADER, message, "ask the node that leads")
+        return new RegistryException(RegistryException.detail(ErrorCode.NO_LEADER, message, "ask the leader")
                 .setLeaderHint(replica.leader().map(NodeId::value).orElse(""))
                 .build());
     }

@@ -73,7 +73,7 @@ final class OutgoingConnections {
         try {
             engine.closeInbound();
         } catch (SSLException e) {
-            LOG.debug("the other side has not closed the connection, this one has: {}", e.getMessage());
+            LOG.debug("closed a connection that the remote side had not closed: {}", e.getMessage());
         }
     }
 }

@@ -97,7 +97,7 @@ public final class JwksSource {
         try {
             all = JWKSet.parse(new String(set, StandardCharsets.UTF_8)).getKeys();
         } catch (ParseException e) {
-            throw new IOException(where + " is no JWK Set", e);
+            throw new IOException(where + " is not a JWK Set", e);
         }
         if (all.size() > KEYS_MAX) {
             throw new IOException(where + " has " + all.size() + " keys, at most " + KEYS_MAX + " are allowed");

@@ -156,7 +156,7 @@ public final class JwtKeys implements AutoCloseable {
             return true;
         } catch (IOException | RuntimeException e) {
             LOG.warn(
-                    "the keys of the JWT issuer cannot be had, {} old ones count on: {}",
+                    "failed to fetch the JWT issuer's keys; keeping {} cached keys: {}",
                     current().size(),
                     e.toString());
             return false;

@@ -74,7 +74,7 @@ public final class JwtProvider implements AuthenticationProvider {
             keys.ask();
             throw new RefusedException(
                     "the keys of the JWT's issuer are not known",
-                    "try again in a few seconds; meshkit_jwt_keys and the node's log tell more");
+                    "try again in a few seconds; meshkit_jwt_keys and the node's log have details");
         }
         Kept known = kept(rules, current);
         ByteString hash = sha256(text);
@@ -110,7 +110,7 @@ public final class JwtProvider implements AuthenticationProvider {
         if (!rules.algorithms().contains(header.getAlgorithm())) {
             throw new RefusedException(
                     "the JWT's algorithm does not count here",
-                    "have the issuer sign by one of " + rules.algorithmNames());
+                    "have the issuer sign with one of " + rules.algorithmNames());
         }
         if (header.getType() != null
                 && !TYPES.contains(header.getType().getType().toLowerCase(Locale.ROOT))) {

@@ -87,7 +87,8 @@ public final class LeaseVerbs {
     private Message release(ReleaseExpiryGuardRequest request, Principal principal, Deadline deadline) {
         int max = DomainLimits.REASON_BYTES_MAX / 2;
         if (request.getReason().isBlank() || request.getReason().length() > max) {
-            throw invalid("reason", "the reason is missing or longer than " + max, "say why the peers may go");
+            throw invalid("reason", "the reason is missing or longer than " + max, "give a reason for letting the peers"
+                    + " expire");
         }
         ReleaseExpiryGuardRequest signed = ReleaseExpiryGuardRequest.newBuilder()
                 .setReason(request.getReason() + " (" + principal.name() + ")")
@@ -115,7 +116,7 @@ public final class LeaseVerbs {
         }
         for (long id : ids) {
             if (id <= 0) {
-                throw invalid("ids", "no lease id: " + id, "pass the ids that registering or campaigning answered");
+                throw invalid("ids", "no lease id: " + id, "pass the ids that registering or campaigning returned");
             }
         }
     }

@@ -310,7 +310,7 @@ public final class Lessor implements ApplyListener {
                             .filter(row -> !endedWhileLoading.contains(row.getId()))
                             .forEach(this::changed);
                     heldTerm = term;
-                    LOG.info("holds {} leases in term {}", held.size(), term);
+                    LOG.info("managing {} leases in term {}", held.size(), term);
                 }
             }
         }

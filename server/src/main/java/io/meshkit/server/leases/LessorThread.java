@@ -36,7 +36,7 @@ public final class LessorThread implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
-                LOG.error("the lessor failed; it goes on", e);
+                LOG.error("lease processing failed; will retry", e);
             }
         }
     }

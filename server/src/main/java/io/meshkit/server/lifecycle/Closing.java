@@ -45,7 +45,7 @@ public final class Closing implements AutoCloseable {
             }
         }
         if (!slow.isEmpty()) {
-            LOG.info("closing took its time: {}", String.join(", ", slow));
+            LOG.info("shutdown was slow: {}", String.join(", ", slow));
         }
     }
 

@@ -51,7 +51,7 @@ public final class HistoryWatch implements AutoCloseable {
             try {
                 look();
             } catch (RegistryException e) {
-                LOG.debug("the histories cannot be compared now: {}", e.getMessage());
+                LOG.debug("failed to compare this node's history with the leader's: {}", e.getMessage());
             }
             try {
                 TimeUnit.MILLISECONDS.sleep(INTERVAL_MS);
@@ -83,15 +83,15 @@ public final class HistoryWatch implements AutoCloseable {
 
     private void tell(NodeId leader, long first, long newest) {
         String words = "this node's history is not the leader's: revisions " + first + " to " + newest
-                + " are others there, or none. Members that lead now had lost what they had acknowledged";
+                + " are different or missing there. The members that now lead lost changes that they had acknowledged";
         if (isMajorityWithout(leader, newest)) {
             fatal.fatal(
                     words
-                            + ". Keep a copy of this node's data directory if you need those changes, then empty it and start"
-                            + " the node again: it comes back by itself, with the others' data",
+                            + ". Keep a copy of this node's data directory if you need those changes, then empty it and"
+                            + " start the node again: it then rejoins and copies the data from the other members",
                     new IllegalStateException("two histories"));
         } else {
-            LOG.error("{}. This node goes on, because the others are no majority without it", words);
+            LOG.error("{}. This node keeps running, because the other members have no majority without it", words);
         }
     }
 

@@ -112,9 +112,9 @@ public final class MemberChanges {
             if (running != null && !running.isDone()) {
                 throw RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        "a change of members is under way: " + newest.getKind() + " " + newest.getNode() + ", "
+                        "a change of members is in progress: " + newest.getKind() + " " + newest.getNode() + ", "
                                 + newest.getPhase(),
-                        "wait for its end; see: omnirelay quorum members list");
+                        "wait for it to finish; see: omnirelay quorum members list");
             }
             running = over;
             newest = QuorumChange.newBuilder()
@@ -160,7 +160,7 @@ public final class MemberChanges {
         requireNewId(joiner.id());
         requireThere(joiner);
         note(asked, joiner, State.JOINING);
-        LOG.info("{} joins: it is brought up to date", joiner.id());
+        LOG.info("{} is joining and catching up", joiner.id());
         try {
             Waits.await(replica.changeMembers(now, now.with(joiner)), MemberRequests.NO_LIMIT);
         } catch (RegistryException e) {
@@ -203,7 +203,7 @@ public final class MemberChanges {
                     asked.options(),
                     QuorumMemberRecord.newBuilder().setNode(joiner.id().value()).build());
         } catch (RegistryException e) {
-            LOG.warn("that {} did not join could not be written down: {}", joiner.id(), e.getMessage());
+            LOG.warn("failed to record that {} did not join: {}", joiner.id(), e.getMessage());
         }
     }
 
@@ -251,7 +251,7 @@ public final class MemberChanges {
             throw e;
         }
         note(asked, member, State.REMOVED);
-        LOG.info("{} is no member any more", leaver);
+        LOG.info("{} is no longer a member", leaver);
     }
 
     // --- Both, for a member that has lost its data and keeps its id ---
@@ -262,7 +262,8 @@ public final class MemberChanges {
         requireMajorityWithout(member.id(), now);
         note(asked, member, State.MEMBER);
         Waits.await(replica.changeMembers(now, now.without(member.id())), MemberRequests.NO_LIMIT);
-        LOG.warn("{} has lost its data: it was taken out of the quorum, to come back as if it were new", member.id());
+        LOG.warn("{} has lost its data: it was removed from the quorum so that it can rejoin as a new"
+                + " member", member.id());
     }
 
     void takeIn(Asked asked, Member member) {
@@ -274,7 +275,7 @@ public final class MemberChanges {
             Waits.await(replica.changeMembers(now, now.with(member)), MemberRequests.NO_LIMIT);
         }
         note(asked, member, State.MEMBER);
-        LOG.info("{} is back, with the others' data, and votes", member.id());
+        LOG.info("{} has rejoined with the other members' data, and votes", member.id());
     }
 
     private Member requireRemovable(NodeId leaver, Membership now) {
@@ -287,7 +288,7 @@ public final class MemberChanges {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     leaver + " leads the quorum",
-                    "let another lead first: omnirelay quorum transfer-leadership");
+                    "transfer leadership first: omnirelay quorum transfer-leadership");
         }
         if (member.role() == Member.Role.VOTER) {
             requireMajorityWithout(leaver, now);
@@ -324,7 +325,7 @@ public final class MemberChanges {
         if (now.changing()) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "a change of members that an earlier leader began is not over",
+                    "a change of members that an earlier leader began is still in progress",
                     "try again in a moment");
         }
         return now;

@@ -44,7 +44,7 @@ final class MemberRequests {
         try {
             return new NodeId(id);
         } catch (IllegalArgumentException e) {
-            throw QuorumMembers.invalid(field, "'" + id + "' is no node id", "the id of a member");
+            throw QuorumMembers.invalid(field, "'" + id + "' is not a valid node id", "the id of a member");
         }
     }
 

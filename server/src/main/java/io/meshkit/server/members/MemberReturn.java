@@ -60,12 +60,12 @@ public final class MemberReturn implements AutoCloseable {
             if (loss.isPresent()) {
                 if (directory.others().isEmpty()) {
                     throw new StartupException(
-                            loss.get() + ", and " + config.self() + " is the only member: nobody else has its data",
+                            loss.get() + ", and " + config.self() + " is the only member: no other node has its data",
                             "recover it from a backup or from a copy of its directory: omnirelay quorum recover");
                 }
                 LOG.warn(
-                        "{} has lost what it promised to the other members: {}. It comes back with their data as soon as a"
-                                + " majority of them serves",
+                        "{} has lost its Raft state: {}. It will rejoin and copy the data from the other members as"
+                                + " soon as a majority of them is serving",
                         config.self(),
                         loss.get());
                 long absentSince = way.takenOut();
@@ -73,7 +73,8 @@ public final class MemberReturn implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new StartupException(
-                    "the data directory cannot be used: " + e.getMessage(), "look at the disk and its owner", e);
+                    "the data directory cannot be used: " + e.getMessage(), "check the disk and the directory's"
+                            + " owner", e);
         }
     }
 
@@ -103,7 +104,7 @@ public final class MemberReturn implements AutoCloseable {
                 }
                 if (System.nanoTime() - remindAt > 0) {
                     LOG.warn(
-                            "{} still waits for the others to take it out and in again: {}",
+                            "{} is still waiting for the other members to remove it and add it again: {}",
                             self.getNode(),
                             e.getMessage());
                     remindAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REMIND_MS);
@@ -135,7 +136,7 @@ public final class MemberReturn implements AutoCloseable {
                     return new NodeId(answer.getLeader());
                 }
             } catch (RegistryException e) {
-                LOG.debug("{} does not say who leads: {}", node, e.getMessage());
+                LOG.debug("failed to ask {} for the leader: {}", node, e.getMessage());
             }
         }
         throw RegistryException.of(ErrorCode.NO_LEADER, "no other member knows of a leader", "start the others");
@@ -158,7 +159,7 @@ public final class MemberReturn implements AutoCloseable {
             try {
                 step(absent.get());
             } catch (RegistryException e) {
-                LOG.info("{} is not taken in yet: {}", self.getNode(), e.getMessage());
+                LOG.info("{} has not been added to the quorum yet: {}", self.getNode(), e.getMessage());
             }
             pause();
         }

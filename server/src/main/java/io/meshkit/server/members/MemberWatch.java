@@ -111,8 +111,8 @@ public final class MemberWatch implements AutoCloseable {
         boolean former = answer.hasAsker() && answer.getAsker().getState() != State.JOINING;
         if (member || former) {
             throw new StartupException(
-                    self + " is or was a member of the quorum, but its data directory is empty: it does not know any"
-                            + " more what it has voted and acknowledged",
+                    self + " is or was a member of the quorum, but its data directory is empty: it has lost its votes"
+                            + " and the log entries that it acknowledged",
                     "restore the directory, or remove the member and join under an id that no member ever had");
         }
     }
@@ -139,8 +139,8 @@ public final class MemberWatch implements AutoCloseable {
                     .findFirst();
             rounds = leader.isPresent() && !outside ? rounds + 1 : 0;
             if (rounds == UNHEARD_MAX) {
-                unheard = "it hears nothing of " + leader.get()
-                        + ", which leads the others: look at the network between the two Raft ports";
+                unheard = "it receives nothing from " + leader.get()
+                        + ", which leads the other members: check the network between the two Raft ports";
                 LOG.warn("{}: {}", self, unheard);
             }
             for (MembersResponse answer : answers) {
@@ -165,7 +165,7 @@ public final class MemberWatch implements AutoCloseable {
             try {
                 answers.add(Waits.await(answer, until));
             } catch (RegistryException e) {
-                LOG.debug("a member does not say who the members are: {}", e.getMessage());
+                LOG.debug("failed to get the member list from a member: {}", e.getMessage());
             }
         }
         return answers;

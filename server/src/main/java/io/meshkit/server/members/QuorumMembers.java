@@ -34,7 +34,7 @@ public final class QuorumMembers {
     /** @throws RegistryException INVALID_REQUEST if it is not a valid member */
     static Member of(QuorumMember member) {
         if (!member.getNode().matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw invalid("node", "'" + member.getNode() + "' is no node id", "1–63 of A–Z a–z 0–9 . _ -");
+            throw invalid("node", "'" + member.getNode() + "' is not a valid node id", "1–63 of A–Z a–z 0–9 . _ -");
         }
         Matcher raft = address("raftAddress", member.getRaftAddress());
         address("httpsAddress", member.getHttpsAddress());

@@ -14,40 +14,40 @@ final class CallFamilies {
     private CallFamilies() {}
 
     static final List<MetricFamily> ALL = List.of(
-            counter("meshkit_requests_total", "Calls by verb, error code or OK, and transport.")
+            counter("meshkit_requests_total", "Calls by RPC, error code or OK, and transport.")
                     .by("verb", "code", "transport"),
             histogram("meshkit_request_duration_seconds", "How long calls took; streams last as long as they are read.")
                     .by("verb"),
             gauge("meshkit_admission_calls", "Calls in progress."),
-            gauge("meshkit_admission_calls_max", "The most that can be in progress."),
-            gauge("meshkit_admission_identities", "Callers that are counted."),
+            gauge("meshkit_admission_calls_max", "Maximum number of calls in progress."),
+            gauge("meshkit_admission_identities", "Identities that admission control tracks."),
             counter("meshkit_admission_refused_total", "Calls refused by a limit: rate, identity or node.")
                     .by("limit"),
             counter("meshkit_access_denied_total", "Refused attempts.").by("code"),
             counter(
                     "meshkit_access_denials_unrecorded_total",
-                    "Refused attempts that the audit history lacks, or has without an actor."),
+                    "Denied attempts that are missing from the audit history, or recorded without an actor."),
             gauge(
                     "meshkit_access_admin_seconds",
-                    "How long somebody can still administer the registry; +Inf with a certificate."),
-            gauge("meshkit_access_ending", "Tokens and bindings that end within a week, without short-lived ones.")
+                    "Time until the last admin access expires; +Inf with a certificate."),
+            gauge("meshkit_access_ending", "Tokens and bindings that expire within a week, excluding short-lived ones.")
                     .by("kind"),
             gauge("meshkit_jwt_keys", "Keys of the JWT issuer that are accepted."),
-            gauge("meshkit_jwt_keys_age_seconds", "Time since these keys were fetched."),
-            counter("meshkit_jwt_keys_fetched_total", "Attempts to fetch them.").by("result"),
+            gauge("meshkit_jwt_keys_age_seconds", "Time since the JWT issuer's keys were fetched."),
+            counter("meshkit_jwt_keys_fetched_total", "Attempts to fetch the JWT issuer's keys.").by("result"),
             gauge(
                             "omnirelay_tls_certificate_expiry_seconds",
-                            "Time until the node's own certificate ends; negative after that.")
+                            "Time until the node's own certificate expires; negative after that.")
                     .by("endpoint"),
-            gauge("omnirelay_tls_certificate_validity_seconds", "How long that certificate is valid in all.")
+            gauge("omnirelay_tls_certificate_validity_seconds", "Total validity period of the node's own certificate.")
                     .by("endpoint"),
-            gauge("omnirelay_tls_problem", "1 if what the certificate files hold is wrong or not in use.")
+            gauge("omnirelay_tls_problem", "1 if the contents of the certificate files are invalid or not in use.")
                     .by("endpoint"),
-            counter("omnirelay_tls_reloads_total", "Changes of certificate files, used or refused.")
+            counter("omnirelay_tls_reloads_total", "Reloads of certificate files, applied or refused.")
                     .by("endpoint", "result"),
             counter("omnirelay_connections_opened_total", "Connections that clients have opened.")
                     .by("protocol"),
-            counter("omnirelay_connections_closed_total", "Connections of clients that have ended.")
+            counter("omnirelay_connections_closed_total", "Client connections that were closed.")
                     .by("protocol"),
             counter("omnirelay_connections_refused_total", "Connections that were refused.")
                     .by("reason"),
@@ -57,20 +57,21 @@ final class CallFamilies {
                     .by("method"),
             counter("omnirelay_response_bytes_total", "Size of the responses' messages.")
                     .by("method"),
-            counter("omnirelay_negotiated_total", "Calls by endpoint and way, including refused ones.")
+            counter("omnirelay_negotiated_total", "Calls by endpoint, transport and encoding, including refused ones.")
                     .by("endpoint", "transport", "encoding"),
             counter("omnirelay_policy_refused_total", "Calls that the transport policy has refused.")
                     .by("endpoint", "transport", "encoding"),
-            counter("omnirelay_downgrades_total", "Calls that did not use the best way.")
+            counter("omnirelay_downgrades_total", "Calls that did not use the preferred transport and encoding.")
                     .by("reason"),
             gauge("omnirelay_calls_open", "Calls in progress, streams included.")
                     .by("transport"),
             gauge("omnirelay_policy_endpoints", "Endpoints that the transport policy governs."),
-            gauge("omnirelay_policy_violations", "Endpoints that break the policy."),
-            gauge("omnirelay_policy_warnings", "Findings that do not break it."),
-            gauge("omnirelay_policy_exceptions", "Exceptions in force."),
-            gauge("omnirelay_policy_downgrade_ratio", "Share of the allowed ways that are downgrades."),
-            gauge("omnirelay_policy_exception_expiry_seconds", "Time until the next exception of a target ends.")
+            gauge("omnirelay_policy_violations", "Endpoints that violate the transport policy."),
+            gauge("omnirelay_policy_warnings", "Transport policy findings that are warnings, not violations."),
+            gauge("omnirelay_policy_exceptions", "Active transport policy exceptions."),
+            gauge("omnirelay_policy_downgrade_ratio", "Share of the allowed combinations of transport and encoding that"
+                    + " are downgrades."),
+            gauge("omnirelay_policy_exception_expiry_seconds", "Time until the next exception of a target expires.")
                     .by("target")
                     .formerly(
                             "omnirelay_policy_exception_days",

@@ -24,7 +24,7 @@ final class ConsoleOutput extends ConsoleAppender<ILoggingEvent> {
             try {
                 file.get().shorten();
             } catch (IOException e) {
-                addWarn("the console's file cannot be emptied", e);
+                addWarn("failed to truncate the console log file", e);
             }
         }
     }

@@ -15,7 +15,7 @@ final class ProbeFamilies {
                     ProbeMetric.ALL.stream().map(ProbeFamilies::of),
                     Stream.of(gauge(
                             "meshkit_experiment_active",
-                            "1 while the fault of an experiment is at work in this node.")))
+                            "1 while the fault of an experiment is active on this node.")))
             .toList();
 
     private static MetricFamily of(ProbeMetric metric) {

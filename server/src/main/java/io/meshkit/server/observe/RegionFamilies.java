@@ -16,9 +16,11 @@ final class RegionFamilies {
                     .by("role"),
             gauge("mesh_replication_epoch", "The failover epoch of the primary, as this region knows it."),
             gauge("mesh_replication_sequence", "Changes of replicated records that this region has."),
-            gauge("mesh_replication_lag_records", "Changes that the primary has and the region has not, as last known.")
+            gauge("mesh_replication_lag_records", "Changes that the region has yet to receive from the primary, as last"
+                    + " known.")
                     .by("region"),
-            gauge("mesh_replication_lag_seconds", "Age of the oldest change that the region has not, as last known.")
+            gauge("mesh_replication_lag_seconds", "Age of the oldest change that the region has yet to receive, as last"
+                    + " known.")
                     .by("region"),
             gauge("mesh_replication_silent_seconds", "Time since the region last answered this node.")
                     .by("region"),
@@ -30,5 +32,5 @@ final class RegionFamilies {
             counter("mesh_replication_backfills_total", "Times that the node, as the leader, has copied all records."),
             counter(
                     "mesh_replication_failures_total",
-                    "Times that the node, as the leader, had to begin copying again."));
+                    "Times that the node, as the leader, had to restart replication."));
 }

@@ -12,43 +12,43 @@ final class StateFamilies {
     private StateFamilies() {}
 
     static final List<MetricFamily> ALL = List.of(
-            gauge("meshkit_build_info", "1, with the node's id and version.").by("version", "node"),
+            gauge("meshkit_build_info", "Always 1; the labels give the node's id and version.").by("version", "node"),
             gauge("meshkit_process_uptime_seconds", "Time since the process started."),
             gauge("meshkit_start_step_seconds", "How long each step of the node's start took.")
                     .by("step"),
             gauge(
                     "omnirelay_config_valid",
-                    "0: the configuration's files were refused, and a start with them would fail."),
-            gauge("omnirelay_config_waiting_settings", "Settings of the files that wait for a restart."),
-            counter("omnirelay_config_reloads_total", "Changes of these files, used or refused.")
+                    "0 if the configuration files were refused, so that a restart with them would fail."),
+            gauge("omnirelay_config_waiting_settings", "Changed settings that take effect only after a restart."),
+            counter("omnirelay_config_reloads_total", "Reloads of the configuration files, applied or refused.")
                     .by("result"),
             gauge("meshkit_jvm_heap_used_bytes", "Heap in use, garbage included."),
             gauge("meshkit_jvm_heap_max_bytes", "Size to which the heap can grow."),
             gauge("meshkit_revision", "The newest revision that the node has applied."),
-            gauge("meshkit_low_watermark_revision", "The revision up to which the journal was cut."),
+            gauge("meshkit_low_watermark_revision", "The revision up to which the journal was compacted."),
             counter("meshkit_revisions_applied_total", "Revisions that the node has applied one by one."),
             counter("meshkit_state_replaced_total", "Times that the node has replaced its state by a checkpoint."),
             histogram("meshkit_entry_commands", "Commands in one entry of the log."),
             gauge("meshkit_records", "Records of a kind, and leases.").by("kind"),
-            gauge("meshkit_records_max", "The most there can be of a kind.").by("kind"),
+            gauge("meshkit_records_max", "Maximum number of records of a kind.").by("kind"),
             gauge("meshkit_restore_in_progress", "1 while a restore has begun and has not finished."),
             gauge("meshkit_journal_revisions", "Revisions in the journal, which is audit history and change feed."),
-            gauge("meshkit_journal_revisions_max", "The most that are kept; +Inf: any number."),
+            gauge("meshkit_journal_revisions_max", "Maximum revisions kept in the journal; +Inf if unlimited."),
             gauge("meshkit_journal_bytes", "Size of the journal's entries."),
-            gauge("meshkit_journal_bytes_max", "The most that is kept; +Inf: any size."),
+            gauge("meshkit_journal_bytes_max", "Maximum size of the journal; +Inf if unlimited."),
             gauge("meshkit_data_bytes", "Size of the files in the data directory."),
             gauge("meshkit_disk_size_bytes", "Size of the data directory's disk."),
             gauge("meshkit_disk_free_bytes", "Free space on the data directory's disk."),
             gauge("meshkit_disk_reserve_bytes", "Free space below which the disk is low, compactions included."),
             gauge("meshkit_disk_compaction_bytes", "The part of the reserve that the next compactions need."),
-            gauge("meshkit_disk_low", "1 if the disk is low: as the leader, the node refuses what adds."),
-            gauge("meshkit_disk_low_members", "Other members whose disk is low; the leader's."),
+            gauge("meshkit_disk_low", "1 if the disk is low: as the leader, the node refuses mutations that add data."),
+            gauge("meshkit_disk_low_members", "Other members whose disk is low (leader only)."),
             counter("meshkit_disk_refused_total", "Mutations refused because a disk is low."),
-            gauge("meshkit_leases", "Leases by state; the leader's, 0 on other nodes.")
+            gauge("meshkit_leases", "Leases by state (leader only; 0 on other nodes).")
                     .by("state"),
-            counter("meshkit_lease_suspects_total", "Peers that the node, as the leader, has found silent."),
-            counter("meshkit_lease_expiries_total", "Leases that the node, as the leader, has ended."),
-            gauge("meshkit_lease_expiry_guard_engaged", "1 while the mass-expiry guard holds leases; the leader's."),
+            counter("meshkit_lease_suspects_total", "Peers that the node, as the leader, has marked suspect."),
+            counter("meshkit_lease_expiries_total", "Leases that the node, as the leader, has expired."),
+            gauge("meshkit_lease_expiry_guard_engaged", "1 while the mass-expiry guard holds leases (leader only)."),
             counter("mesh_leadership_transitions_total", "Changes of leader in any scope."),
             histogram("mesh_leadership_election_duration_seconds", "How long a scope had no leader before an election.")
                     .formerly(
@@ -58,14 +58,14 @@ final class StateFamilies {
             counter(
                     "mesh_leadership_split_brain_total",
                     "Guarded mutations refused because their sender no longer led its scope."),
-            gauge("meshkit_rebalance_state", "Namespaces by state of their balance; the leader's.")
+            gauge("meshkit_rebalance_state", "Namespaces by state of their balance (leader only).")
                     .by("state"),
-            gauge("meshkit_rebalance_shards_in_flight", "Shards whose holder has not let go yet; the leader's."),
-            gauge("meshkit_rebalance_shards_unowned", "Shards without an owner; the leader's."),
-            histogram("meshkit_rebalance_duration_seconds", "From the beginning of a plan to its end."),
-            counter("meshkit_rebalance_plan_approvals_total", "Plans that somebody has approved."),
+            gauge("meshkit_rebalance_shards_in_flight", "Shards whose holder has not released them yet (leader only)."),
+            gauge("meshkit_rebalance_shards_unowned", "Shards without an owner (leader only)."),
+            histogram("meshkit_rebalance_duration_seconds", "Duration of rebalancing plans."),
+            counter("meshkit_rebalance_plan_approvals_total", "Rebalancing plans that were approved."),
             gauge("meshkit_watchers", "Open watches."),
-            gauge("meshkit_watchers_max", "The most that can be open."),
+            gauge("meshkit_watchers_max", "Maximum number of open watches."),
             gauge("meshkit_watch_lag_revisions_max", "How far the slowest watch is behind."),
             gauge("meshkit_watch_buffer_revisions", "Revisions in memory for all watches."),
             gauge("meshkit_watch_buffer_bytes", "Their size."),
@@ -73,5 +73,6 @@ final class StateFamilies {
             counter("meshkit_watch_event_bytes_total", "Their size."),
             counter("meshkit_watch_catch_ups_total", "Times that a watch was so slow that it had to read the store."),
             counter("meshkit_watch_refused_total", "Watches refused because too many were open."),
-            counter("meshkit_watch_compacted_total", "Watches refused because the journal no longer has their start."));
+            counter("meshkit_watch_compacted_total", "Watches refused because the journal no longer has their start"
+                    + " revision."));
 }

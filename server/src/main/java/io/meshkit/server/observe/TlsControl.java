@@ -100,7 +100,7 @@ public final class TlsControl {
                             ErrorCode.PRECONDITION_FAILED,
                             "the certificates of " + each.name() + " were not reloaded, those since " + each.usedSince()
                                     + " stay in use: " + each.problem(),
-                            "mend the files and ask again; GET " + PATH + " shows what is in use");
+                            "fix the files and try again; GET " + PATH + " shows what is in use");
                 }
             }
         }

@@ -118,7 +118,7 @@ public final class LivePolicy implements ApplyListener {
         try {
             executor.execute(this::reload);
         } catch (RejectedExecutionException e) {
-            LOG.debug("the node stops; its transport policy stays as it is");
+            LOG.debug("the node is stopping; its transport policy is not updated");
         }
     }
 
@@ -128,7 +128,7 @@ public final class LivePolicy implements ApplyListener {
         try (StoreSnapshot snapshot = replica.snapshot()) {
             document = ConfigKind.CONFIG.get(snapshot, ConfigKind.CONFIG.ref(PolicyRule.DOCUMENT));
         } catch (RuntimeException e) {
-            LOG.warn("the transport policy's document cannot be read; what is in force stays", e);
+            LOG.warn("failed to read the transport policy document; keeping the current policy", e);
             return List.of();
         }
         if (document == null) {

@@ -113,7 +113,7 @@ public record NodeProbes(
         }
         if (read.hasNotify()) {
             throw new IllegalArgumentException(
-                    "a node notifies nobody; leave that to an agent, or alert on its metrics");
+                    "a node does not send notifications; use an agent for that, or alert on the node's metrics");
         }
         return read.getProbesList();
     }

@@ -39,8 +39,8 @@ public final class PlanMinter {
         if (create.hasFound()) {
             throw new RegistryException(RegistryException.detail(
                             ErrorCode.INVALID_REQUEST,
-                            "the request says what was found",
-                            "leave it out: the registry finds it. Name moves of your own in moves")
+                            "the request sets the field found",
+                            "leave it out: the registry computes it. Put your own moves in the field moves")
                     .setField("found")
                     .build());
         }

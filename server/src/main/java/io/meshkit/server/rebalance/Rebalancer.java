@@ -116,11 +116,11 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (RegistryException e) {
-                LOG.debug("the next step waits: {}", e.getMessage());
+                LOG.debug("failed to run the next rebalancing step; will retry: {}", e.getMessage());
                 leads = false;
                 waitMs = AGAIN_MS;
             } catch (RuntimeException e) {
-                LOG.error("the rebalancer failed; it goes on", e);
+                LOG.error("rebalancing failed; will retry", e);
                 leads = false;
                 waitMs = AGAIN_MS;
             }

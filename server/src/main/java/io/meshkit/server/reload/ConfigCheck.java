@@ -38,7 +38,7 @@ public final class ConfigCheck {
     private static void ports(ServerConfig config, List<String> problems, List<String> notices) {
         ServerConfig.Listen listen = config.listen();
         if (!isFree(listen.host(), 0)) {
-            problems.add("listen.host: " + listen.host() + " is no address of this machine");
+            problems.add("listen.host: " + listen.host() + " is not an address of this machine");
             return;
         }
         port("listen.https-port", listen.host(), listen.httpsPort(), notices);

@@ -140,7 +140,7 @@ public final class LiveConfig implements Supplier<ServerConfig> {
         try {
             part.apply(current);
         } catch (RuntimeException e) {
-            LOG.error("{} does not take back its former settings: restart this node", part.name(), e);
+            LOG.error("failed to restore the previous settings of {}: restart this node", part.name(), e);
         }
     }
 }

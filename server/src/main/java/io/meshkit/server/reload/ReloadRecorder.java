@@ -54,7 +54,7 @@ record ReloadRecorder(String node, DenialRecorder.Log log, Executor executor) {
                 why = e.getMessage();
             }
         }
-        LOG.warn("the audit history lacks that settings were reloaded: {}", why);
+        LOG.warn("failed to record the settings reload in the audit history: {}", why);
     }
 
     private static String cut(String text) {

@@ -50,7 +50,7 @@ public final class ReloadVerbs {
                     ErrorCode.PRECONDITION_FAILED,
                     "the settings of " + node + " were not reloaded, the former ones stay in use: "
                             + String.join("; ", reload.problems()),
-                    "mend the file and ask again; server run --check tells what else a start would complain about");
+                    "fix the file and try again; server run --check reports any other startup problems");
         }
         return ReloadSettingsResponse.newBuilder()
                 .setNode(node)

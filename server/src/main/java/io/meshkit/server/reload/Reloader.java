@@ -93,7 +93,7 @@ public final class Reloader implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
-                LOG.error("the configuration's files cannot be looked at", e);
+                LOG.error("failed to check the configuration files", e);
             }
         }
     }

@@ -167,7 +167,7 @@ final class ChangeFeed implements AutoCloseable {
     }
 
     private void backfill(WatchRequest request) throws InterruptedException, IOException {
-        LOG.info("copies all records of {}", source.region().getName());
+        LOG.info("copying all records of {}", source.region().getName());
         try (Backfill backfill = new Backfill(directory)) {
             try (BlockingWatch watch = watch(request)) {
                 backfill.fetch(watch);

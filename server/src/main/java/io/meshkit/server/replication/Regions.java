@@ -97,7 +97,7 @@ public final class Regions implements ApplyListener {
     private static RegistryException findingOut() {
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
-                "this node is finding out whether its region is the primary",
+                "this node is still determining whether its region is the primary",
                 "try again in a moment");
     }
 

@@ -92,10 +92,10 @@ public final class Replicator implements AutoCloseable {
             }
             return isRegion ? LOOK_MS : IDLE_MS;
         } catch (RegistryException e) {
-            LOG.debug("replication has to wait: {}", e.getMessage());
+            LOG.debug("failed to replicate; will retry: {}", e.getMessage());
         } catch (RuntimeException e) {
             if (!closed) {
-                LOG.error("replication failed; it goes on", e);
+                LOG.error("replication failed; will retry", e);
             }
         }
         return LOOK_MS;

@@ -49,7 +49,7 @@ record NotifySocket(String name) {
                 long sent = (long) Calls.SEND_TO.invokeExact(
                         socket, message, message.byteSize(), MSG_NOSIGNAL, address, (int) address.byteSize());
                 if (sent != message.byteSize()) {
-                    throw new IOException("nobody takes messages at " + name);
+                    throw new IOException("nothing is listening at " + name);
                 }
             } finally {
                 int unused = (int) Calls.CLOSE.invokeExact(socket);

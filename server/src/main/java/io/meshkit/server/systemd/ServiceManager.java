@@ -64,7 +64,7 @@ public final class ServiceManager implements ServerHook {
         try {
             socket.send(state);
         } catch (IOException e) {
-            LOG.warn("the service manager cannot be told {}: {}", state.replace('\n', ' '), e.toString());
+            LOG.warn("failed to notify the service manager of {}: {}", state.replace('\n', ' '), e.toString());
         }
     }
 }

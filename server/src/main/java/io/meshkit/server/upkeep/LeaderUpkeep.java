@@ -115,7 +115,7 @@ public final class LeaderUpkeep implements AutoCloseable {
                 }
                 begun |= hasBegun();
             } catch (RegistryException e) {
-                LOG.debug("upkeep has to wait: {}", e.getMessage());
+                LOG.debug("leader upkeep failed; will retry: {}", e.getMessage());
             } catch (RuntimeException e) {
                 if (!closed) {
                     LOG.error("upkeep failed", e);

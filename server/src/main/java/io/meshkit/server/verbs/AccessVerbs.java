@@ -48,14 +48,14 @@ public final class AccessVerbs {
                 .findFirst()
                 .orElseThrow(() -> invalid(
                         "verb",
-                        "no verb of that name",
+                        "no RPC has that name",
                         NameSuggester.closest(
                                         request.getVerb(),
                                         Contract.verbs().stream()
                                                 .map(Verb::name)
                                                 .toList())
                                 .map(alike -> "did you mean " + alike + "?")
-                                .orElse("as in the contract, for example CordonPeer")));
+                                .orElse("use a name from the API reference, for example CordonPeer")));
         Caller asked = principal.caller();
         if (!request.getPrincipal().isEmpty() && !request.getPrincipal().equals(principal.name())) {
             if (!principal.holds(Scope.SCOPE_ADMIN, access.clock().millis())) {

@@ -56,7 +56,7 @@ final class GrantVerbs {
             throw invalid(
                     field,
                     field + " is the secret of a token, not a name",
-                    "name the token's principal: omnirelay mesh access tokens list. Whoever may have seen the secret here"
+                    "name the token's principal: omnirelay mesh access tokens list. Anyone who has seen the secret here"
                             + " can use it: revoke that token");
         }
     }
@@ -90,10 +90,10 @@ final class GrantVerbs {
                 String shown = verb.length() > 64 ? verb.substring(0, 64) + "…" : verb;
                 throw invalid(
                         field,
-                        "no verb is called " + shown,
+                        "no RPC is called " + shown,
                         NameSuggester.closest(verb, VERBS.keySet())
                                 .map(alike -> "did you mean " + alike + "?")
-                                .orElse("a verb as in the contract, for example CordonPeer"));
+                                .orElse("use an RPC name from the API reference, for example CordonPeer"));
             }
         }
     }
@@ -139,8 +139,8 @@ final class GrantVerbs {
                                 known(verb).recordKind().filter(has.negate()).isPresent())) {
             throw invalid(
                     field,
-                    "what " + String.join(", ", verbs) + " is used on has " + lacking,
-                    "narrow the binding by something else, for example labels; or say force, if it is meant so");
+                    "the records of " + String.join(", ", verbs) + " have " + lacking,
+                    "narrow the binding by something else, for example labels; or set force if this is intended");
         }
     }
 

@@ -85,12 +85,12 @@ public final class Leadership {
             try {
                 next = mostUpToDate(attempt);
             } catch (RegistryException e) {
-                LOG.info("leadership was not handed over: {}", e.getMessage());
+                LOG.info("leadership was not transferred: {}", e.getMessage());
                 return;
             }
             try {
                 Waits.await(replica.transferLeadership(next, attempt.remainingMs()), attempt);
-                LOG.info("{} leads now", next);
+                LOG.info("{} is now the leader", next);
                 return;
             } catch (RegistryException e) {
                 LOG.info("{} did not take over: {}", next, e.getMessage());

@@ -93,7 +93,7 @@ public final class Mutations {
             Message response = verb.responsePrototype().getParserForType().parseFrom(outcome.getResponse());
             return isAskedFor(response) ? response : minted.complete(response);
         } catch (IOException e) {
-            throw new IllegalStateException("the outcome of " + verb.name() + " is no " + verb.responseName(), e);
+            throw new IllegalStateException("the outcome of " + verb.name() + " is not a " + verb.responseName(), e);
         }
     }
 

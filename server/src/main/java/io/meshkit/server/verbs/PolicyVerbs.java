@@ -51,13 +51,13 @@ public final class PolicyVerbs {
         boolean elsewhere =
                 Contract.verbs().stream().anyMatch(verb -> verb.name().equals(named));
         return elsewhere
-                ? named + " is no mutation of records: policies are not held against it"
+                ? named + " is not a mutation of records, so policies do not apply to it"
                 : "no mutation is called " + (named.length() > 64 ? named.substring(0, 64) + "…" : named);
     }
 
     private static String hint(String named, SortedSet<String> mutations) {
         String begin = named.substring(0, Math.min(3, named.length()));
         String alike = mutations.stream().filter(verb -> verb.startsWith(begin)).collect(Collectors.joining(", "));
-        return "a verb as in the contract" + (alike.isEmpty() ? ", for example DrainPeer" : ": " + alike);
+        return "use an RPC name from the API reference" + (alike.isEmpty() ? ", for example DrainPeer" : ": " + alike);
     }
 }

@@ -60,7 +60,7 @@ record ReadInfoFields(
     private static FieldDescriptor required(Descriptor message, String name) {
         FieldDescriptor field = message.findFieldByName(name);
         if (field == null) {
-            throw new IllegalStateException(message.getFullName() + " is of a read and has no " + name);
+            throw new IllegalStateException(message.getFullName() + " belongs to a read RPC but has no field " + name);
         }
         return field;
     }

@@ -91,7 +91,7 @@ final class Pump {
             try {
                 hub.lookAtReplacedState();
             } catch (RuntimeException e) {
-                LOG.error("the state's revision cannot be read", e);
+                LOG.error("failed to read the current revision", e);
             }
             boolean more = false;
             long now = System.nanoTime();

@@ -87,7 +87,7 @@ final class StoreReader {
             watcher.fail(RegistryException.of(
                     ErrorCode.CORRUPTION,
                     "revision " + from + " is missing from the journal",
-                    "tell the operator: this node's store is damaged"));
+                    "notify the operator: this node's store is damaged"));
         }
     }
 }

@@ -188,7 +188,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
 
     private static RegistryException shuttingDown() {
         return RegistryException.of(
-                ErrorCode.NO_LEADER, "this node is shutting down", "go on with the resume token on another node");
+                ErrorCode.NO_LEADER, "this node is shutting down", "resume with the resume token on another node");
     }
 
     /** Ends all watches; their callers resume on other nodes. */

@@ -63,8 +63,8 @@ final class WatchStarts {
         check.that(
                 options.getQuorumId().isEmpty() || options.getQuorumId().equals(clusterId),
                 "watch.quorumId",
-                "this node is of quorum " + clusterId,
-                "ask a node of the quorum that is meant");
+                "this node belongs to quorum " + clusterId,
+                "ask a node of the intended quorum");
         check.error().ifPresent(error -> {
             throw new RegistryException(error);
         });
@@ -168,12 +168,12 @@ final class WatchStarts {
                         "pass resume_token unchanged, or begin with the initial state");
             case Opened.Foreign foreign ->
                 throw invalid(
-                        field, "the resume token is of another quorum", "begin with the initial state of this one");
+                        field, "the resume token is from another quorum", "begin with the initial state of this one");
             case Opened.Other other ->
                 throw invalid(
                         field,
-                        "the resume token is of a watch with another filter",
-                        "resume with the same verb and filter, or begin with the initial state");
+                        "the resume token is from a watch with another filter",
+                        "resume with the same RPC and filter, or begin with the initial state");
         };
     }
 

@@ -167,7 +167,8 @@ final class Watcher {
             return false;
         }
         if (item.revision() != next) {
-            throw new IllegalStateException("revision " + item.revision() + " where " + next + " comes next");
+            throw new IllegalStateException("got revision"
+                    + " " + item.revision() + ", but revision " + next + " comes next");
         }
         EncodedMessage message = item.message(filter, filterHash, tokens, withPrevious);
         if (message != null) {

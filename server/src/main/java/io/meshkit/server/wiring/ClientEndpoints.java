@@ -125,7 +125,7 @@ final class ClientEndpoints implements AutoCloseable {
     public void close() throws InterruptedException {
         Duration closeWithin = Duration.ofMillis(closeWithinMs.getAsLong());
         if (!server.shutdown(closeWithin)) {
-            LOG.warn("calls that did not end within {} were cut off", closeWithin);
+            LOG.warn("calls that did not finish within {} were cancelled", closeWithin);
         }
     }
 }

@@ -21,7 +21,7 @@ import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.console.ConsoleFiles;
 import io.meshkit.server.discovery.ServiceStatuses;
-import io.meshkit.server.experiments.EndedCertificate;
+import io.meshkit.server.experiments.ExpiredCertificate;
 import io.meshkit.server.experiments.ExperimentGate;
 import io.meshkit.server.experiments.SteadyState;
 import io.meshkit.server.leases.LeaseRights;
@@ -213,7 +213,7 @@ public final class ClientService {
         node.closing().add("watches", clients.hub());
         node.closing().add("xDS streams", discovery.xds());
         node.closing().add("streams of probes", probeStreams);
-        EndedCertificate certificate = new EndedCertificate(endpoints::use);
+        ExpiredCertificate certificate = new ExpiredCertificate(endpoints::use);
         node.measure(node.certificates().watch("clients", config.clientTlsFiles(), false, certificate::use));
         new SelfChecks(node, clients, answers, steady).start(certificate, lives);
         if (config.tlsReloadIntervalMs() > 0) {

@@ -67,7 +67,7 @@ public record MemberLinks(
      */
     private void cutOff(RatisReplica replica) {
         for (NodeId node : tls.cutOff()) {
-            LOG.warn("the connections to {} were cut: its certificate holds no longer", node);
+            LOG.warn("the connections to {} were closed: its certificate is no longer valid", node);
             channels.disconnect(node);
             replica.disconnect(node);
         }

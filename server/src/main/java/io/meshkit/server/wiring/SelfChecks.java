@@ -3,7 +3,7 @@ package io.meshkit.server.wiring;
 import com.codahale.metrics.Gauge;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.server.config.ConfigException;
-import io.meshkit.server.experiments.EndedCertificate;
+import io.meshkit.server.experiments.ExpiredCertificate;
 import io.meshkit.server.experiments.ExperimentWatch;
 import io.meshkit.server.experiments.SteadyState;
 import io.meshkit.server.observe.TlsControl;
@@ -17,7 +17,7 @@ import java.util.Map;
 record SelfChecks(NodeContext node, ClientState clients, NodeAnswers answers, SteadyState steady) {
 
     /** @throws ConfigException if the file of probes is wrong */
-    void start(EndedCertificate certificate, FatalHandler lives) throws ConfigException {
+    void start(ExpiredCertificate certificate, FatalHandler lives) throws ConfigException {
         NodeProbes probes = new NodeProbes(
                 answers.replica(),
                 answers.barrier(),

@@ -67,7 +67,7 @@ final class XdsStream implements StreamObserver<byte[]> {
             if (subscription(type).answered(request.nonce(), refusal) && refusal != null) {
                 service.metrics().refused(type);
                 if (first) {
-                    LOG.warn("xDS client {} refuses its {}: {}", client, type.label(), refusal);
+                    LOG.warn("xDS client {} rejected its {}: {}", client, type.label(), refusal);
                 }
             }
             request.change().accept(subscription(type));

@@ -43,11 +43,11 @@ class AdminHorizonTest {
 
             clockMs.set(END_MS - AdminHorizon.WARNING_MS);
             assertThat(horizon.warning(view).orElseThrow())
-                    .startsWith("nobody can administer the registry after 1970-01-31T00:00:00Z");
+                    .startsWith("the last admin access to the registry expires at 1970-01-31T00:00:00Z");
 
             clockMs.set(END_MS);
             assertThat(horizon.seconds(view)).isZero();
-            assertThat(horizon.warning(view).orElseThrow()).startsWith("nobody has a credential");
+            assertThat(horizon.warning(view).orElseThrow()).startsWith("no credential has admin access");
         }
     }
 

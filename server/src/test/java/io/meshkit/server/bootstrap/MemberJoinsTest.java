@@ -234,7 +234,7 @@ class MemberJoinsTest {
                                 .apply(JoinResponse.newBuilder()
                                         .setCertificate(decided(logged.getSerial(), logged.getPublicKeySha256()))
                                         .build())))
-                .hasMessageContaining("for the other CA");
+                .hasMessageContaining("must be signed by the other CA");
     }
 
     @Test
@@ -257,13 +257,13 @@ class MemberJoinsTest {
         String client = clientCa.root().certificatePem();
 
         Files.writeString(clients, client + member);
-        assertThat(refusal(authority::ready)).hasMessageContaining("could make administrators");
+        assertThat(refusal(authority::ready)).hasMessageContaining("could create administrators");
         Files.writeString(clients, client);
         Files.writeString(members, client);
         assertThat(refusal(authority::ready)).hasMessageContaining("does not trust its own member CA");
         Files.writeString(members, client + member);
         Files.writeString(servers, client);
-        assertThat(refusal(authority::ready)).hasMessageContaining("does not tell clients");
+        assertThat(refusal(authority::ready)).hasMessageContaining("does not give clients");
         Files.writeString(servers, client + member);
         assertThat(authority.ready().pem()).isEqualTo(member);
     }

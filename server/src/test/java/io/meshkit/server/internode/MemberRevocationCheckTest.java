@@ -117,8 +117,8 @@ class MemberRevocationCheckTest {
 
     @Test
     void standingTrust_refusesWhoIsOut_inBothDirections() throws Exception {
-        StandingTrust trust =
-                new StandingTrust(TrustedCas.of(List.of(authority.root().certificate())), standing, outgoing);
+        RevocationTrustManager trust = new RevocationTrustManager(
+                TrustedCas.of(List.of(authority.root().certificate())), standing, outgoing);
         X509Certificate[] chain = {certificate("node-4", SERIAL)};
         trust.checkClientTrusted(chain, "UNKNOWN");
         trust.checkServerTrusted(chain, "UNKNOWN");

@@ -88,8 +88,8 @@ class JwksSourceTest {
 
     @Test
     void file_thatIsNone_orTooLarge_isRefused() {
-        assertThatThrownBy(() -> read("no json")).hasMessageContaining("is no JWK Set");
-        assertThatThrownBy(() -> read("{\"keys\":" + "[".repeat(100_000))).hasMessageContaining("is no JWK Set");
+        assertThatThrownBy(() -> read("no json")).hasMessageContaining("is not a JWK Set");
+        assertThatThrownBy(() -> read("{\"keys\":" + "[".repeat(100_000))).hasMessageContaining("is not a JWK Set");
         assertThatThrownBy(() -> read(" ".repeat(JwksSource.BYTES_MAX) + ISSUER.jwks()))
                 .hasMessageContaining("more than 262144 bytes");
         assertThatThrownBy(() -> read(

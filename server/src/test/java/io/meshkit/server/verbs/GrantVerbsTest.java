@@ -43,7 +43,7 @@ class GrantVerbsTest {
     @CsvSource({
         "CordnPeer, did you mean CordonPeer?",
         "cordonPeer, did you mean CordonPeer?",
-        "Frobnicate, 'a verb as in the contract, for example CordonPeer'"
+        "Frobnicate, 'use an RPC name from the API reference, for example CordonPeer'"
     })
     void verbThatDoesNotExist_isRefused_withTheOneThatIsLikeIt(String verb, String hint) {
         assertThat(refusal(grant(binding().addVerbs(verb))).detail().getHint()).isEqualTo(hint);
@@ -63,9 +63,9 @@ class GrantVerbsTest {
         assertThat(refusal(grant(binding().setRole("mesh.read").addVerbs("CordonPeer"))))
                 .hasMessageContaining("mesh.read does not include CordonPeer");
         assertThat(refusal(grant(binding().addVerbs("CordonPeer").addNamespaces("pay"))))
-                .hasMessageContaining("what CordonPeer is used on has no namespace: shards have");
+                .hasMessageContaining("the records of CordonPeer have no namespace: shards have");
         assertThat(refusal(grant(binding().addVerbs("AssignShard").addClusters("eu"))))
-                .hasMessageContaining("what AssignShard is used on has no cluster: peers have");
+                .hasMessageContaining("the records of AssignShard have no cluster: peers have");
         mint(grant(binding().addVerbs("CordonPeer").addVerbs("AssignShard").addNamespaces("pay")));
         mint(grant(binding().addVerbs("Transact").addNamespaces("pay")));
         mint(grant(binding().addVerbs("CordonPeer").addClusters("eu")));

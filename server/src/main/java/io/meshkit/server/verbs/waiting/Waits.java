@@ -34,7 +34,7 @@ public final class Waits {
         } catch (TimeoutException e) {
             throw timeRanOut("no answer within the deadline");
         } catch (CancellationException e) {
-            throw timeRanOut(deadline.passed() ? "no answer within the deadline" : "the caller has gone");
+            throw timeRanOut(deadline.passed() ? "no answer within the deadline" : "the caller has disconnected");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw timeRanOut("the node is shutting down");

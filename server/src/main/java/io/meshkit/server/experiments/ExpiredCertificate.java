@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
  * Decides which certificates the client ports show: the real ones, or for an experiment one that has ended. A node has no key of
  * the real CA, so clients may call that one untrusted rather than expired. Thread: any number.
  */
-public final class EndedCertificate implements ExperimentWatch.Action {
+public final class ExpiredCertificate implements ExperimentWatch.Action {
     private final Consumer<ServerTls> ports;
     private @Nullable ServerTls real;
     private boolean shown;
 
-    public EndedCertificate(Consumer<ServerTls> ports) {
+    public ExpiredCertificate(Consumer<ServerTls> ports) {
         this.ports = ports;
     }
 
@@ -34,11 +34,11 @@ public final class EndedCertificate implements ExperimentWatch.Action {
     @Override
     public synchronized boolean begin() {
         Duration moment = Duration.ofMillis(1);
-        Credential ended = CertificateAuthority.create("experiment", Duration.ofHours(1))
-                .issue(CertificateRequest.forServer("ended for an experiment", List.of("localhost"), null, moment));
+        Credential expired = CertificateAuthority.create("experiment", Duration.ofHours(1))
+                .issue(CertificateRequest.forServer("expired for an experiment", List.of("localhost"), null, moment));
         ports.accept(ServerTls.of(new TlsMaterial(
-                ended.certificatePem(),
-                ended.privateKeyPem(),
+                expired.certificatePem(),
+                expired.privateKeyPem(),
                 Objects.requireNonNull(real).main().trustedCaPem())));
         shown = true;
         return true;

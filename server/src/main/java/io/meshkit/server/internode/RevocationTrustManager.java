@@ -9,20 +9,21 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /** Adds a check for removed nodes and revoked certificates to another trust manager, for the Raft port. Thread: any. */
-final class StandingTrust extends X509ExtendedTrustManager {
+final class RevocationTrustManager extends X509ExtendedTrustManager {
     private final X509ExtendedTrustManager trust;
-    private final MemberRevocationCheck standing;
+    private final MemberRevocationCheck revocations;
     private final OutgoingConnections outgoing;
 
     /** @param outgoing is told about the connections that this node opens */
-    StandingTrust(X509ExtendedTrustManager trust, MemberRevocationCheck standing, OutgoingConnections outgoing) {
+    RevocationTrustManager(
+            X509ExtendedTrustManager trust, MemberRevocationCheck revocations, OutgoingConnections outgoing) {
         this.trust = trust;
-        this.standing = standing;
+        this.revocations = revocations;
         this.outgoing = outgoing;
     }
 
-    private void checkStanding(X509Certificate[] chain) throws CertificateException {
-        Optional<String> objection = standing.objection(chain[0]);
+    private void checkRevocation(X509Certificate[] chain) throws CertificateException {
+        Optional<String> objection = revocations.objection(chain[0]);
         if (objection.isPresent()) {
             throw new CertificateException(objection.get());
         }
@@ -32,7 +33,7 @@ final class StandingTrust extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable SSLEngine engine)
             throws CertificateException {
         trust.checkClientTrusted(chain, authType, engine);
-        checkStanding(chain);
+        checkRevocation(chain);
     }
 
     @Override
@@ -40,9 +41,9 @@ final class StandingTrust extends X509ExtendedTrustManager {
             throws CertificateException {
         trust.checkServerTrusted(chain, authType, engine);
         if (engine == null) {
-            checkStanding(chain);
+            checkRevocation(chain);
         } else {
-            outgoing.admit(engine, chain[0], () -> checkStanding(chain));
+            outgoing.admit(engine, chain[0], () -> checkRevocation(chain));
         }
     }
 
@@ -50,26 +51,26 @@ final class StandingTrust extends X509ExtendedTrustManager {
     public void checkClientTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
         trust.checkClientTrusted(chain, authType, socket);
-        checkStanding(chain);
+        checkRevocation(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType, @Nullable Socket socket)
             throws CertificateException {
         trust.checkServerTrusted(chain, authType, socket);
-        checkStanding(chain);
+        checkRevocation(chain);
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         trust.checkClientTrusted(chain, authType);
-        checkStanding(chain);
+        checkRevocation(chain);
     }
 
     @Override
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         trust.checkServerTrusted(chain, authType);
-        checkStanding(chain);
+        checkRevocation(chain);
     }
 
     @Override
