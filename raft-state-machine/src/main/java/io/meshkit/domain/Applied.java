@@ -16,7 +16,7 @@ import java.util.function.Predicate;
  * @param entries      one per new revision, in order of revision; these are what watches publish
  * @param entryBytes   for each of these entries the size of its journal row; computing it again would be expensive
  * @param featureLevel of the state after the entry
- * @param replaced     the entry changed the state as a whole: the audit entries do not tell what is different
+ * @param replaced     the entry changed the state as a whole: the audit entries do not show what changed
  */
 public record Applied(
         WriteBatch batch,

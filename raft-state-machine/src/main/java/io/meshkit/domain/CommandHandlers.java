@@ -43,7 +43,7 @@ import java.util.Collections;
 import java.util.TreeMap;
 
 /**
- * The handler of each mutation, by its request message. A new verb needs one handler and one line in its noun's list.
+ * The handler of each mutation, by its request message. A new RPC needs one handler and one line in its noun's list.
  *
  * <p>Immutable. Thread: any number.
  */

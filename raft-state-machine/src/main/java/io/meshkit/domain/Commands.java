@@ -22,9 +22,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Converts between a verb's request message and the commands of the log.
+ * Converts between an RPC's request message and the commands of the log.
  *
- * <p>Derived from the descriptors: a new verb needs no change here. Pure. Thread: any number.
+ * <p>Derived from the descriptors: a new RPC needs no change here. Pure. Thread: any number.
  */
 public final class Commands {
     private static final OneofDescriptor OPERATION =
@@ -58,7 +58,7 @@ public final class Commands {
                 .build();
     }
 
-    /** Whether a client may send the command: a verb of the API that does not claim to come from the system. */
+    /** Whether a client may send the command: an RPC of the API that does not claim to come from the system. */
     public static boolean isOfClient(Command command) {
         return VerbRule.of(operation(command)) != null
                 && !Caller.of(command).isSystem()
@@ -135,7 +135,7 @@ public final class Commands {
         return field;
     }
 
-    /** The empty response message of the command's verb. */
+    /** The empty response message of the command's RPC. */
     public static Message responsePrototype(Command command) {
         return CommandHandlers.of(operation(command)).responsePrototype();
     }

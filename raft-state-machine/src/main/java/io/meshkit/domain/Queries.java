@@ -25,7 +25,7 @@ import io.meshkit.storage.StoreView;
 import java.util.TreeMap;
 
 /**
- * The verbs that read, by their request message. A new verb needs one handler and one line in its noun's list.
+ * The RPCs that read, by their request message. A new RPC needs one handler and one line in its noun's list.
  *
  * <p>Pure functions of the view: pass a snapshot to get a consistent answer. Thread: any number.
  */
@@ -55,13 +55,13 @@ public final class Queries {
 
     private Queries() {}
 
-    /** Whether the message is the request of a verb of kind READ. */
+    /** Whether the message is the request of an RPC of kind READ. */
     public static boolean isQuery(Descriptor request) {
         return HANDLERS.containsKey(request.getFullName());
     }
 
     /**
-     * Answers the request of a verb of kind READ. The caller must already have honoured its {@code read} options.
+     * Answers the request of an RPC of kind READ. The caller must already have honoured its {@code read} options.
      *
      * @throws IllegalArgumentException if the message is no such request
      */

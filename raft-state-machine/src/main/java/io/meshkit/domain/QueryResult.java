@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /** The result of a query: a response, or the reason why there is none. */
 public sealed interface QueryResult {
     /**
-     * @param head     the verb's response message without the records in {@code rows}; the answering node fills in its
+     * @param head     the RPC's response message without the records in {@code rows}; the answering node fills in its
      *                 {@code read_info}
      * @param rows     the response's record or records; null if {@code head} contains them or there are none
      * @param revision that the response shows; for later pages of a list, the revision of the first page

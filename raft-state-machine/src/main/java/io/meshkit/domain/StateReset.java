@@ -61,7 +61,7 @@ public final class StateReset {
         return indexKey[0] == RowKeys.AUDIT_BY_RECORD || indexKey[0] == RowKeys.AUDIT_BY_REQUEST;
     }
 
-    /** Uses up a new revision without keeping its journal row, so that every earlier watch is told to start anew. */
+    /** Uses up a new revision without keeping its journal row, so that every earlier watch is made to start over. */
     private static StateRow next(StateRow earlier, StateRow now) {
         long revision = now.getRevision() + 1;
         ByteString hash = now.getChainHash();

@@ -20,7 +20,7 @@ public interface PeerRpc extends MemberTerms {
     }
 
     /**
-     * Tells the member which data directory this one now runs on.
+     * Notifies the member of which data directory this one now runs on.
      *
      * @return why the member considers that directory an old copy; empty if it does not, and will remember this start.
      *     Fails if the member does not answer within the timeout

@@ -113,7 +113,7 @@ public interface Replica extends AutoCloseable {
      * leader. New members first catch up; the change begins only then.
      *
      * @param from as {@link #membership()} returned it; PRECONDITION_FAILED if the membership has changed since
-     * @throws io.meshkit.api.RegistryException in the future: PRECONDITION_FAILED if a change is under way, or a new
+     * @throws io.meshkit.api.RegistryException in the future: PRECONDITION_FAILED if a change is in progress, or a new
      *     member does not answer; LEADERSHIP_LOST if the outcome is unknown
      */
     CompletableFuture<Void> changeMembers(Membership from, List<Member> to);

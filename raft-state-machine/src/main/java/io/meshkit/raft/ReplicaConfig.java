@@ -19,7 +19,7 @@ import java.util.UUID;
  *                        whose directory was wiped has lost its vote and acknowledged entries and must not come back
  *                        under its id, so after the quorum's creation this should be false
  * @param joining         this member joins an existing quorum: it starts without a configuration and waits until a
- *                        leader adds it; {@code members} only tells the addresses of this and some other members. Once
+ *                        leader adds it; {@code members} only gives the addresses of this and some other members. Once
  *                        it has a log, the log overrides this
  * @param earlyElection   this member starts an election without waiting for the timeout when a majority confirms that
  *                        the leader's process is gone, and answers others that ask

@@ -31,11 +31,11 @@ public final class Sweeper implements AutoCloseable {
      * @param isCalm whether the next sweep may wait longer
      * @param sweeps called with the clock's value; must be quick
      */
-    public Sweeper(String name, LongSupplier nanoTime, BooleanSupplier isCalm, List<LongConsumer> sweeps) {
-        this.thread = Thread.ofPlatform().name(name).daemon().start(() -> run(nanoTime, isCalm, List.copyOf(sweeps)));
+    public Sweeper(String name, LongSupplier nanoTime, BooleanSupplier isIdle, List<LongConsumer> sweeps) {
+        this.thread = Thread.ofPlatform().name(name).daemon().start(() -> run(nanoTime, isIdle, List.copyOf(sweeps)));
     }
 
-    /** Ends a calm: the next sweep comes within {@link #INTERVAL_MS}. */
+    /** Ends an idle period: the next sweep comes within {@link #INTERVAL_MS}. */
     public void hurry() {
         hurried = true;
         if (resting) {
@@ -49,8 +49,8 @@ public final class Sweeper implements AutoCloseable {
         thread.interrupt();
     }
 
-    private void pause(boolean calm) throws InterruptedException {
-        if (!calm || hurried) {
+    private void pause(boolean idle) throws InterruptedException {
+        if (!idle || hurried) {
             Thread.sleep(INTERVAL_MS);
             return;
         }
@@ -65,10 +65,10 @@ public final class Sweeper implements AutoCloseable {
         }
     }
 
-    private void run(LongSupplier nanoTime, BooleanSupplier isCalm, List<LongConsumer> sweeps) {
+    private void run(LongSupplier nanoTime, BooleanSupplier isIdle, List<LongConsumer> sweeps) {
         while (!closed) {
             try {
-                pause(isCalm.getAsBoolean());
+                pause(isIdle.getAsBoolean());
                 hurried = false;
             } catch (InterruptedException e) {
                 return;

@@ -422,7 +422,7 @@ class ApprovalTest {
     }
 
     @Test
-    void dryRun_tellsOfTheApproval_andAsksForNone() {
+    void dryRun_reportsTheApproval_andAsksForNone() {
         Consumer<MutationOptions.Builder> dry = options -> options.setDryRun(true);
         Registry.Answer tried = given(ALICE, Registry.with(asking(Make.drain("a")), dry));
 

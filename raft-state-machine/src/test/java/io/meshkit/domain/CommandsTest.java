@@ -64,9 +64,9 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The contract, the log's command and the registered handlers name the same verbs. */
+/** The contract, the log's command and the registered handlers name the same RPCs. */
 class CommandsTest {
-    /** The leader's own commands: no verb of the contract asks for them. */
+    /** The leader's own commands: no RPC of the contract asks for them. */
     private static final List<Descriptor> OWN = List.of(
             SettleLeasesRequest.getDescriptor(),
             InstallQuorumKeyRequest.getDescriptor(),

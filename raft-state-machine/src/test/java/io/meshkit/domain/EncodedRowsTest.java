@@ -77,7 +77,7 @@ class EncodedRowsTest {
     }
 
     @Test
-    void identify_tellsListsApart_byTheirRecordsAndWhenThoseWereWritten() {
+    void identify_distinguishesLists_byTheirRecordsAndWhenThoseWereWritten() {
         byte[] identity = identity(rows(shard("a", 3), shard("b", 4)));
 
         assertThat(identity(rows(shard("a", 3), shard("b", 4)))).isEqualTo(identity);
@@ -88,7 +88,7 @@ class EncodedRowsTest {
     }
 
     @Test
-    void whatIsBesideARow_isPartOfTheRecord_andTellsListsApart() {
+    void whatIsBesideARow_isPartOfTheRecord_andDistinguishesLists() {
         EncodedRows stored = rows(shard("a", 3));
         EncodedRows.Row row = stored.rows().getFirst();
         EncodedRows more = new EncodedRows(

@@ -55,7 +55,7 @@ class OwnershipProperties {
                 happen(fleet, event);
                 requireOneWorkerEach(fleet, epochs);
             }
-            // Whoever hangs goes on or dies; then everything comes to rest.
+            // Each hanging process resumes or dies; then everything settles.
             fleet.processes.values().forEach(process -> process.stuck = false);
             NODES.forEach(node -> {
                 fleet.registry.mutate(Make.uncordon(node));

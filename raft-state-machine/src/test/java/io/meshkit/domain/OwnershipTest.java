@@ -62,7 +62,7 @@ class OwnershipTest {
     }
 
     @Test
-    void nextOwnerWaitsUntilTheHolderHasLetGo() {
+    void nextOwnerWaitsUntilTheHolderHasReleased() {
         ShardClaimOutcome held = claim("a", leaseA, 1);
         assertThat(held.getKind()).isEqualTo(ShardClaimOutcome.Kind.HELD);
 
@@ -95,7 +95,7 @@ class OwnershipTest {
     }
 
     @Test
-    void claimIsRefusedToWhoeverIsNotTheOwner() {
+    void claimIsRefusedToANonOwner() {
         assertThat(claim("b", leaseB, 1).getKind()).isEqualTo(ShardClaimOutcome.Kind.OUTDATED);
         assertThat(claim("a", leaseA, 7).getKind()).isEqualTo(ShardClaimOutcome.Kind.OUTDATED);
         registry.mutate(Make.shardStatus(ShardFleet.NS, "s", ShardStatus.SHARD_STATUS_PAUSED));
@@ -132,7 +132,7 @@ class OwnershipTest {
     void epochFencesWrites() {
         long epoch = claim("a", leaseA, 1).getEpoch();
         registry.mutate(Make.assign(ShardFleet.NS, "s", "b"));
-        // Until it lets go, a works on the shard.
+        // Worker a works on the shard until it releases it.
         assertThat(write(epoch).error()).isNull();
         release("a", leaseA, epoch);
         assertThat(write(epoch).code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN);

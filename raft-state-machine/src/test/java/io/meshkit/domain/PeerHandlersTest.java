@@ -194,7 +194,7 @@ class PeerHandlersTest {
         row.verify();
     }
 
-    /** From a state, by a verb, to a state: every legal transition, and staying where one is. */
+    /** From a state, by an RPC, to a state: every legal transition, and staying where one is. */
     record Move(List<Message> given, Message verb, PeerAdminState to, boolean changed) {}
 
     static Stream<Move> moves() {

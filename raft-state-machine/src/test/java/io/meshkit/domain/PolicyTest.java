@@ -196,7 +196,7 @@ class PolicyTest {
     }
 
     @Test
-    void dryRun_tellsWhatIsAsked_andRefusesNothing() {
+    void dryRun_reportsWhatIsAsked_andRefusesNothing() {
         given(
                 Make.register("a"),
                 put(policy("CordonPeer").setRequireReason(true).setRequireTicket(true)));

@@ -248,7 +248,7 @@ class RebalancingTest {
     }
 
     @Test
-    void holderThatDoesNotLetGoKeepsItsShard() {
+    void holderThatDoesNotReleaseKeepsItsShard() {
         policy(RebalancePolicy.newBuilder().setMoveTimeout(Durations.fromSeconds(30)));
         fleet.shards(2).start("a", "b").settleFor(5_000);
         String shard = fleet.all().getFirst().getShardId();

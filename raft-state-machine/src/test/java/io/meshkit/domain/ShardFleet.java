@@ -122,7 +122,9 @@ public final class ShardFleet implements AutoCloseable {
         return !proposals.isEmpty();
     }
 
-    /** Each process lets go what it shall not have, and claims what it shall. @return whether anything changed */
+    /**
+     * Each process releases the shards it should not have, and claims those it should. @return whether anything changed
+     */
     boolean work() {
         boolean changed = false;
         for (Process process : processes.values()) {

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node of this process. It may close and start again without the process ending: the data on the disk are whole, so
- * a restart repairs what went wrong in memory. This happens only a few times an hour; after that an operator has to
- * look.
+ * The node of this process. It may close and start again without the process ending: the data on disk is intact, so a
+ * restart repairs what went wrong in memory. This happens only a few times an hour; after that an operator must
+ * intervene.
  *
  * <p>Thread: any number.
  */

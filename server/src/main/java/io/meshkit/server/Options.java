@@ -27,13 +27,13 @@ record Options(
           --config FILE      the YAML file; relative paths in it start at its directory
           --env-file FILE    lines of KEY=VALUE, as in the environment (OMNIRELAY_*), which overrides them
           --set KEY=VALUE    overrides the files and the environment, for example --set log.level=debug
-          --check            says what a start would complain about, and exits with 0 or 2
+          --check            reports the problems that startup would find, and exits with 0 or 2
           --print-config     prints every setting with its origin, and exits
-          --validate-policy  holds the configuration, or without --config the defaults, against the
+          --validate-policy  checks the configuration, or without --config the defaults, against the
                              transport policy, prints the findings, and exits with 0 or 1
           --format FORMAT    of those findings: text (default) or json
-        Both files are watched: omnirelay server reloads shows which changes a running node has taken,
-        omnirelay server reload has it look at once.
+        Both files are watched: omnirelay server reloads shows which changes a running node has applied,
+        omnirelay server reload reloads them immediately.
         exit codes: 0 stopped as asked, 1 could not start, 2 bad configuration, 69 removed from the
                     quorum, 70 halted on a failure
         """;

@@ -46,7 +46,7 @@ public final class RegistryServer {
 
     private RegistryServer() {}
 
-    /** Who is told how this process fares. Each has its line here. */
+    /** The hooks that are notified of this process's status, one line each. */
     static List<ServerHook> hooks() {
         return List.of(ServiceManager.of(System.getenv()));
     }

@@ -61,7 +61,7 @@ class CertificateRotationTest {
                 reload(quorum, member.node());
             }
 
-            // It trusts the new authority alone: whoever still showed an old certificate could not talk to it.
+            // It trusts the new authority alone: a node that still presented an old certificate could not talk to it.
             String leader = quorum.leader();
             String restarted = quorum.nodes().stream()
                     .filter(node -> !node.equals(leader))

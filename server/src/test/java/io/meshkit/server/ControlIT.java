@@ -243,13 +243,13 @@ class ControlIT {
         ShardDiffNotification last = resumed.next();
         assertThat(last.getCurrent().getShardId()).isEqualTo("s1");
 
-        ShardDiffResponse told = shards("node-1")
+        ShardDiffResponse sent = shards("node-1")
                 .diff(ShardDiffRequest.newBuilder()
                         .setFromToken(change.getPosition())
                         .setToToken(last.getPosition())
                         .build());
-        assertThat(told.getDiffsList()).hasSize(3).startsWith(change).endsWith(last);
-        assertThat(told.getLastPosition()).isEqualTo(last.getPosition());
+        assertThat(sent.getDiffsList()).hasSize(3).startsWith(change).endsWith(last);
+        assertThat(sent.getLastPosition()).isEqualTo(last.getPosition());
         assertThatThrownBy(() -> shards("node-1")
                         .watch(ShardWatchRequest.newBuilder()
                                 .setResumeToken(1_000_000)
@@ -270,7 +270,7 @@ class ControlIT {
         long first = assign("s3", "n2");
         long second = assign("s3", "n1");
         // A stream has no end of its own: this one ends by the caller's deadline, with an error that says so.
-        String told = get(
+        String sent = get(
                         "/control/shards/watch?namespace=orders&owner=n1",
                         "last-event-id",
                         Long.toString(position),
@@ -278,14 +278,14 @@ class ControlIT {
                         "3s")
                 .body();
 
-        assertThat(told)
+        assertThat(sent)
                 .startsWith("retry: 2000\n\nid: " + first + "\nevent: shard.diff\ndata: {\"position\":" + first
                         + ",\"current\":{\"namespace\":\"orders\",\"shardId\":\"s3\"")
                 .contains("\n\nid: " + second + "\nevent: shard.diff\n")
                 .contains("\"history\":{\"namespace\":\"orders\",\"shardId\":\"s3\"");
         String diff = ok(get("/control/shards/diff?namespace=orders&fromVersion=" + first))
                 .body();
-        String diffOfFirst = told.substring(told.indexOf("{"), told.indexOf("\n\nid: " + second));
+        String diffOfFirst = sent.substring(sent.indexOf("{"), sent.indexOf("\n\nid: " + second));
         assertThat(diff).startsWith("{\"items\":[" + diffOfFirst);
         assertThat(diff).endsWith("\"lastPosition\":" + second + "}");
     }

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A firewall between the members forgets connections, and tells nobody. */
+/** A firewall between the members forgets connections, silently. */
 @Order(11)
 class ForgottenConnectionsIT {
     private static final long LIMIT_NANOS = TimeUnit.SECONDS.toNanos(60);
@@ -72,7 +72,7 @@ class ForgottenConnectionsIT {
         return quorum.status(node).map(GetQuorumStatusResponse::getRevision).orElse(0L);
     }
 
-    /** The first leader has told the others of its own port, where no firewall is. */
+    /** The first leader has notified the others of its own port, where no firewall is. */
     private static String behindItsFirewall(TestQuorum quorum) throws InterruptedException {
         String leader = quorum.leader();
         List<QuorumMember> members = TestQuorum.eventually(() -> TestQuorum.as(

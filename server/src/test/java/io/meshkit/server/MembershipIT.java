@@ -138,7 +138,7 @@ class MembershipIT {
         }
     }
 
-    // --- Verbs ---
+    // --- RPCs ---
 
     private QuorumServiceBlockingStub stub() {
         return TestQuorum.as(QuorumFiles.ADMIN_TOKEN, QuorumServiceGrpc.newBlockingStub(quorum.channel(leaderNow())));

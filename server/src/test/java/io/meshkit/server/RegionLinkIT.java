@@ -141,7 +141,7 @@ class RegionLinkIT {
     }
 
     @Test
-    void compactedPosition_isBackfilled_andDamageIsNamedAndMended() throws Exception {
+    void compactedPosition_isBackfilled_andDamageIsNamedAndRepaired() throws Exception {
         join("journal.revisions-max=2", "journal.check-interval-ms=10");
         register(eu, "a");
         caughtUp();

@@ -102,7 +102,7 @@ class SdkWatchIT {
         }
     }
 
-    /** One {@code watch()} of everything from the first revision on, and all that its listener was told. */
+    /** One {@code watch()} of everything from the first revision on, and all that its listener received. */
     private static final class Follower implements WatchListener {
         private final TransportMode transport;
         private final List<WatchResponse> changes = new CopyOnWriteArrayList<>();
@@ -168,7 +168,7 @@ class SdkWatchIT {
 
     @Test
     @Order(1)
-    void nodesKilledUnderLoad_everyWatcherIsToldTheAuditHistory() throws Exception {
+    void nodesKilledUnderLoad_everyWatcherReceivesTheAuditHistory() throws Exception {
         mutators.start(4);
         mutators.awaitAcknowledged(100);
         String leader = quorum.leader();
@@ -232,7 +232,7 @@ class SdkWatchIT {
 
     @Test
     @Order(3)
-    void candidateInTheQueue_isToldOfItsElection_longBeforeItsNextKeepAlive() throws Exception {
+    void candidateInTheQueue_isNotifiedOfItsElection_longBeforeItsNextKeepAlive() throws Exception {
         // The next keep-alive is due in a third of the TTL: twenty minutes.
         Duration ttl = Duration.ofHours(1);
         LeadershipHandle first = clients.getFirst().leadership("placement").campaign("c1", ttl, reason -> {});

@@ -235,7 +235,7 @@ class SecretsIT {
         }
     }
 
-    /** The whole history, once it tells of refusals by each node. */
+    /** The whole history, once it contains refusals by each node. */
     private List<AuditEntry> awaitDenialsOfAllNodes() throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
         while (true) {

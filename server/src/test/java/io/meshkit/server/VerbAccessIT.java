@@ -58,8 +58,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Every verb, by every transport, by callers of every scope and by nobody: allowed or refused as the table of verbs in
- * docs/api.md says. The verbs come from the descriptors, so that one without a row in the table fails.
+ * Every RPC, by every transport, by callers of every scope and by nobody: allowed or refused as the table of RPCs in
+ * docs/api.md says. The RPCs come from the descriptors, so that one without a row in the table fails.
  *
  * <p>An allowed call may fail, for its request is empty; but not because of who asks.
  */
@@ -164,7 +164,7 @@ class VerbAccessIT {
         return service.substring(service.lastIndexOf('.') + 1) + "." + verb.getBareMethodName();
     }
 
-    /** What the verb needs, by the table; those of the original system read, but for two. */
+    /** What the RPC needs, by the table; those of the original system read, but for two. */
     private static String needs(MethodDescriptor<?, ?> verb) {
         if (verb.getServiceName().startsWith("meshkit.v1.")) {
             return TABLE.getOrDefault(name(verb), "a row in " + PAGE);
@@ -319,7 +319,7 @@ class VerbAccessIT {
             // A number is an id as well as a revision.
             String path = template.replaceAll("\\{[^}]*}", "7");
             String body = rule.getBody().isEmpty() ? "" : "{}";
-            // A stream answers when it has begun, whether or not there is anything to tell.
+            // A stream answers when it has begun, whether or not there is anything to report.
             HttpResponse<String> response = rest.begin(Duration.ofSeconds(20), TOKENS.get(caller), method, path, body);
             Matcher code = Pattern.compile("\"code\":\"([A-Z_]+)\"").matcher(response.body());
             boolean failed = response.statusCode() >= 400;

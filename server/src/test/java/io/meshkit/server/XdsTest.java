@@ -101,7 +101,7 @@ class XdsTest {
         return Service.newBuilder().setName("orders");
     }
 
-    /** When it returns, the node has also told its streams of all changes. */
+    /** When it returns, the node has also notified its streams of all changes. */
     private ServiceStatus status() {
         return client.services().status("orders").getFirst();
     }

@@ -11,7 +11,7 @@ import io.meshkit.v1.Role;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Checks on access records that do not depend on the state. Other versions may know other verbs. */
+/** Checks on access records that do not depend on the state. Other versions may know other RPCs. */
 public final class AccessChecks {
     private static final Pattern PRINCIPAL = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/+=-]{0,255}");
     private static final Pattern GROUP = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._@:/+=*-]{0,255}");

@@ -22,7 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs on bindings. */
+/** The RPCs on bindings. */
 public final class BindingHandlers {
     private static final int ID_HASH_BYTES = 8;
 

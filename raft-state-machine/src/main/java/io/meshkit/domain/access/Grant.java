@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What one binding grants through one permission of its role. Immutable.
  *
  * @param binding     its id
- * @param verbs       sorted; empty means every verb of the scope
+ * @param verbs       sorted; empty means every RPC of the scope
  * @param narrowing   null if it applies everywhere
  * @param expiresAtMs Unix ms; {@link Long#MAX_VALUE} means never
  */
@@ -26,7 +26,7 @@ record Grant(
                 && (verbs.isEmpty() || verbs.contains(rule.verb()));
     }
 
-    HeldRight told() {
+    HeldRight toHeldRight() {
         HeldRight.Builder right =
                 HeldRight.newBuilder().setBinding(binding).setScope(scope).addAllVerbs(verbs);
         if (narrowing != null) {
@@ -42,7 +42,7 @@ record Grant(
         return right.build();
     }
 
-    /** Whether it grants every verb of the scope, everywhere and without expiry. */
+    /** Whether it grants every RPC of the scope, everywhere and without expiry. */
     boolean isWhole() {
         return verbs.isEmpty() && narrowing == null && expiresAtMs == Long.MAX_VALUE;
     }

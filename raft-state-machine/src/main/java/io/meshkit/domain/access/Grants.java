@@ -98,7 +98,7 @@ public final class Grants implements Authority {
                 "authenticate anew");
     }
 
-    /** Why the caller may not use the verb on any record, or null. */
+    /** Why the caller may not use the RPC on any record, or null. */
     public @Nullable ErrorDetail refusal(VerbRule rule, long timeMs) {
         ErrorDetail credential = refusalOfCredential(timeMs);
         if (credential != null) {
@@ -118,7 +118,7 @@ public final class Grants implements Authority {
                 "it needs scope " + VerbRule.name(rule.scope()) + "; an administrator can grant it");
     }
 
-    /** Why the caller may not use the verb on every record, or null. */
+    /** Why the caller may not use the RPC on every record, or null. */
     public @Nullable ErrorDetail refusalAnywhere(VerbRule rule, long timeMs) {
         ErrorDetail refusal = refusal(rule, timeMs);
         if (refusal != null || rule.self() || VerbRule.includes(whole, rule.scope())) {
@@ -135,7 +135,7 @@ public final class Grants implements Authority {
                 "its bindings are narrowed: name what they are narrowed to, or ask for one that holds everywhere");
     }
 
-    /** Why the caller may not use the verb on such a record, or null. */
+    /** Why the caller may not use the RPC on such a record, or null. */
     public @Nullable ErrorDetail refusal(VerbRule rule, Target target, long timeMs) {
         ErrorDetail refusal = refusal(rule, timeMs);
         if (refusal != null || rule.self() || VerbRule.includes(whole, rule.scope())) {
@@ -241,7 +241,7 @@ public final class Grants implements Authority {
         return false;
     }
 
-    /** Ids of the caller's valid bindings, sorted; with a rule, only those that allow its verb somewhere. */
+    /** Ids of the caller's valid bindings, sorted; with a rule, only those that allow its RPC somewhere. */
     public List<String> bindings(@Nullable VerbRule rule, long timeMs) {
         TreeSet<String> ids = new TreeSet<>();
         for (Grant grant : all) {
@@ -257,7 +257,7 @@ public final class Grants implements Authority {
         return all.stream()
                 .filter(grant -> timeMs < grant.expiresAtMs())
                 .sorted(Comparator.comparing(Grant::binding))
-                .map(Grant::told)
+                .map(Grant::toHeldRight)
                 .toList();
     }
 

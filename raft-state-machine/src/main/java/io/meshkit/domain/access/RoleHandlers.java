@@ -17,7 +17,7 @@ import io.meshkit.v1.RoleMutationResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs on user-defined roles. */
+/** The RPCs on user-defined roles. */
 public final class RoleHandlers {
     private RoleHandlers() {}
 

@@ -12,7 +12,7 @@ import io.meshkit.v1.RevokeTokenRequest;
 import io.meshkit.v1.TokenMutationResponse;
 import java.util.List;
 
-/** The verbs on tokens that the registry issues. */
+/** The RPCs on tokens that the registry issues. */
 public final class TokenHandlers {
     private TokenHandlers() {}
 

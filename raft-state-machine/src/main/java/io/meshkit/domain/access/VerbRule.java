@@ -17,11 +17,11 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a verb requires of its caller.
+ * What an RPC requires of its caller.
  *
  * @param verb  for example CordonPeer
  * @param scope the required scope
- * @param kind  how the verb reaches the registry
+ * @param kind  how the RPC reaches the registry
  * @param self  whether it concerns only the caller, so that every authenticated caller may use it
  */
 public record VerbRule(String verb, Scope scope, VerbKind kind, boolean self) {
@@ -40,25 +40,25 @@ public record VerbRule(String verb, Scope scope, VerbKind kind, boolean self) {
         }
     }
 
-    /** The rule of the command's verb; null if only the leader itself may propose it. */
+    /** The rule of the command's RPC; null if only the leader itself may propose it. */
     public static @Nullable VerbRule of(Message operation) {
         return COMMANDS.get(operation.getDescriptorForType().getFullName());
     }
 
     /**
-     * Whether a node answers the verb itself although it is about records. The node must then check each record
+     * Whether a node answers the RPC itself although it is about records. The node must then check each record
      * against the caller's bindings, which may be limited to some records.
      */
     public boolean isOfRecords() {
         return OF_RECORDS.contains(verb);
     }
 
-    /** The rule of the same verb where it requires a wider scope. */
+    /** The rule of the same RPC where it requires a wider scope. */
     VerbRule needing(Scope wider) {
         return new VerbRule(verb, wider, kind, self);
     }
 
-    /** The rule of the verb that reads one record of the kind, such as GetPeer for {@code peer}. */
+    /** The rule of the RPC that reads one record of the kind, such as GetPeer for {@code peer}. */
     static VerbRule toGet(String kind) {
         StringBuilder verb = new StringBuilder("Get");
         for (String word : kind.split("_", -1)) {

@@ -13,7 +13,7 @@ import io.meshkit.v1.IssuingPolicyMutationResponse;
 import io.meshkit.v1.PutIssuingPolicyRequest;
 import java.util.List;
 
-/** The verbs on issuing policies. */
+/** The RPCs on issuing policies. */
 public final class IssuingPolicyHandlers {
     private IssuingPolicyHandlers() {}
 

@@ -11,7 +11,7 @@ import io.meshkit.v1.JoinTokenMutationResponse;
 import io.meshkit.v1.RevokeJoinTokenRequest;
 import java.util.List;
 
-/** The verbs on join tokens. */
+/** The RPCs on join tokens. */
 public final class JoinTokenHandlers {
     private JoinTokenHandlers() {}
 

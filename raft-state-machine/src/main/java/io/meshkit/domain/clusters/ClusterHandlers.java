@@ -27,7 +27,7 @@ import io.meshkit.v1.UpdateClusterRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs on clusters. */
+/** The RPCs on clusters. */
 public final class ClusterHandlers {
     private static final List<String> UPDATABLE = List.of(
             "region",

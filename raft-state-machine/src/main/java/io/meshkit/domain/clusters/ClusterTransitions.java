@@ -19,7 +19,7 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The allowed state changes of a cluster, by verb.
+ * The allowed state changes of a cluster, by RPC.
  *
  * <p>Invariant: once there is an ACTIVE cluster, there always is one: the last one cannot leave that state.
  */
@@ -48,7 +48,7 @@ final class ClusterTransitions {
 
     private ClusterTransitions() {}
 
-    /** Why the verb cannot change the cluster to that state, or null. Keeping the current state is always allowed. */
+    /** Why the RPC cannot change the cluster to that state, or null. Keeping the current state is always allowed. */
     static @Nullable ErrorDetail refusal(StoreView view, Cluster cluster, ClusterState to, Verb verb) {
         ClusterState from = cluster.getState();
         if (from == to) {

@@ -1,5 +1,5 @@
 /**
- * The verbs on clusters of the mesh: descriptors, allowed transitions, promotion with a failover epoch.
+ * The RPCs on clusters of the mesh: descriptors, allowed transitions, promotion with a failover epoch.
  *
  * <p>Called through {@code io.meshkit.domain.CommandHandlers}. Pure: the same view and request give the same decision
  * on every replica.

@@ -14,7 +14,7 @@ import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.WriteCanaryRequest;
 import org.jspecify.annotations.Nullable;
 
-/** Counts up in the canary; the registry itself may change no other config document. */
+/** Increments the counter in the canary document; the registry itself may change no other config document. */
 public final class CanaryHandler {
     private CanaryHandler() {}
 

@@ -17,7 +17,7 @@ import io.meshkit.v1.PatchConfigRequest;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs on config documents. */
+/** The RPCs on config documents. */
 public final class ConfigHandlers {
     private ConfigHandlers() {}
 

@@ -1,5 +1,5 @@
 /**
- * The verbs on config documents: JSON merge patch within limits.
+ * The RPCs on config documents: JSON merge patch within limits.
  *
  * <p>Called through {@code io.meshkit.domain.CommandHandlers}. Pure: the same view and request give the same
  * decision on every replica.

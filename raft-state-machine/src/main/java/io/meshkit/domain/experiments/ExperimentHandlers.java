@@ -22,7 +22,7 @@ import java.util.HexFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs on the experiment. Whether the members can bear it is not in the state: the nodes check that. */
+/** The RPCs on the experiment. Whether the members can tolerate it is not in the state; the nodes check that. */
 public final class ExperimentHandlers {
     private static final ExperimentMutationResponse RESPONSE = ExperimentMutationResponse.getDefaultInstance();
     private static final int CONFIRMATION_BYTES = 6;

@@ -30,7 +30,7 @@ public interface Authority {
         }
     };
 
-    /** Why the caller may not use the verb on a record that configures the registry itself, or null. */
+    /** Why the caller may not use the RPC on a record that configures the registry itself, or null. */
     default <T extends Message> @Nullable ErrorDetail refusalToGovern(
             Message operation, RecordRef<T> ref, @Nullable T record, long timeMs) {
         return refusal(operation, ref, record, timeMs);
@@ -41,16 +41,16 @@ public interface Authority {
         return true;
     }
 
-    /** Why the caller may not use the verb on any record, or null. */
+    /** Why the caller may not use the RPC on any record, or null. */
     @Nullable
     ErrorDetail refusal(Message operation, long timeMs);
 
-    /** Why the caller may not use the verb on every record, or null. */
+    /** Why the caller may not use the RPC on every record, or null. */
     @Nullable
     ErrorDetail refusalAnywhere(Message operation, long timeMs);
 
     /**
-     * Why the caller may not use the verb on this record, or null.
+     * Why the caller may not use the RPC on this record, or null.
      *
      * @param record null if no record has that name
      */

@@ -220,7 +220,7 @@ public final class CommandContext {
         askAs(Requests.verb(command), "");
     }
 
-    /** Has the policies of a verb hold for this command, which has that verb's effect on the cluster. */
+    /** Has the policies of an RPC hold for this command, which has that RPC's effect on the cluster. */
     public void askAs(String verb, String cluster) {
         checks.findPolicies(verb, "", cluster);
     }

@@ -4,30 +4,30 @@ import com.google.protobuf.Message;
 import io.meshkit.domain.validation.Check;
 
 /**
- * The handler of one verb: its request and response types, the checks that do not depend on the state, and the
+ * The handler of one RPC: its request and response types, the checks that do not depend on the state, and the
  * decision.
  *
- * @param <Q> the verb's request message
+ * @param <Q> the RPC's request message
  */
 public interface CommandHandler<Q extends Message> {
-    /** The verb's empty request message. */
+    /** The RPC's empty request message. */
     Q requestPrototype();
 
-    /** The verb's empty response message; it has a field {@code result}. */
+    /** The RPC's empty response message; it has a field {@code result}. */
     Message responsePrototype();
 
     /** Finds errors in the request that do not depend on the state. The options have been checked already. */
     void check(Q request, Check check);
 
     /**
-     * Whether every record that the verb reads or changes goes through {@link RecordHandler}, which checks it against
-     * the scope of the caller's bindings. Otherwise the caller needs the verb without any restriction of scope.
+     * Whether every record that the RPC reads or changes goes through {@link RecordHandler}, which checks it against
+     * the scope of the caller's bindings. Otherwise the caller needs the RPC without any restriction of scope.
      */
     default boolean isNarrowable() {
         return false;
     }
 
-    /** Whether the verb is also decided while a backup is being restored. */
+    /** Whether the RPC is also decided while a backup is being restored. */
     default boolean worksDuringRestore() {
         return false;
     }

@@ -3,7 +3,7 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.Message;
 import io.meshkit.v1.ErrorDetail;
 
-/** A verb's decision about its record. */
+/** An RPC's decision about its record. */
 public sealed interface Decision<T extends Message> {
     /**
      * Stores the record. Only the labels and annotations of its header are used; if nothing differs from the current

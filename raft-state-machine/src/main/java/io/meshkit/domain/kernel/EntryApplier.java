@@ -46,7 +46,7 @@ public final class EntryApplier {
     private int commands;
     private boolean replaced;
 
-    /** Can refuse a command before it is decided, whatever its verb. */
+    /** Can refuse a command before it is decided, whatever its RPC. */
     @FunctionalInterface
     public interface Guard {
         /** Why the state refuses a command with these options, or null. */
@@ -305,7 +305,7 @@ public final class EntryApplier {
                 && changes.getFirst().endsWith(first.content());
     }
 
-    /** Checks the right to use the verb, then the fence, then decides, then checks the rights to the changes. */
+    /** Checks the right to use the RPC, then the fence, then decides, then checks the rights to the changes. */
     private <Q extends Message> Reply reply(CommandContext context, Request<Q> request, MutationOptions options) {
         Q operation = request.operation();
         Authority authority = context.authority();

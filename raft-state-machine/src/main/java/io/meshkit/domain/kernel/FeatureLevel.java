@@ -45,8 +45,8 @@ public final class FeatureLevel {
     }
 
     /** The level that another member reports; an older version may not report any. */
-    public static int ofMember(int told) {
-        return Math.max(FIRST, told);
+    public static int ofMember(int reported) {
+        return Math.max(FIRST, reported);
     }
 
     /** Why this version cannot read a state of that level. */

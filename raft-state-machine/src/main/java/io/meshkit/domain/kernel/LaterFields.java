@@ -44,7 +44,7 @@ public final class LaterFields {
         OneofDescriptor union = null;
         FieldDescriptor chosen = null;
         for (FieldDescriptor field : watched(message)) {
-            // A union is asked once: to ask for each verb in it takes about as long as to decide the command.
+            // A union is asked once: to ask for each RPC in it takes about as long as to decide the command.
             if (!Objects.equals(field.getContainingOneof(), union)) {
                 union = field.getContainingOneof();
                 chosen = union == null ? null : message.getOneofFieldDescriptor(union);

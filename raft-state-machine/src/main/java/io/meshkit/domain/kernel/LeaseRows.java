@@ -40,7 +40,7 @@ public final class LeaseRows {
         return Bytes.parse(LeaseRow.parser(), row);
     }
 
-    /** The lease, or null if it has ended or never existed. */
+    /** The lease, or null if it has expired, was revoked or never existed. */
     public static @Nullable LeaseRow get(StoreView view, long id) {
         byte[] row = id <= 0 ? null : view.get(Tables.LEASES, key(id));
         return row == null ? null : parse(row);

@@ -34,8 +34,8 @@ public interface Policies {
     /**
      * Adds the ids of the policies that apply to one change of a record.
      *
-     * @param verb      the verb that makes the change
-     * @param command   the verb of the whole command, which differs in a transaction or a batch
+     * @param verb      the RPC that makes the change
+     * @param command   the RPC of the whole command, which differs in a transaction or a batch
      * @param namespace of the record, or empty
      * @param cluster   of the record, or empty
      */

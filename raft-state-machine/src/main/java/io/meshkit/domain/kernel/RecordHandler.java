@@ -15,11 +15,11 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handler of a verb on one record: it loads the record, checks the caller's rights and conditions, calls the
+ * The handler of an RPC on one record: it loads the record, checks the caller's rights and conditions, calls the
  * noun's rule and stages the result. The order of rejections: FORBIDDEN, NOT_FOUND, REVISION_MISMATCH, then the rule's
  * own.
  *
- * @param <Q> the verb's request message
+ * @param <Q> the RPC's request message
  * @param <T> the record's message
  */
 public final class RecordHandler<Q extends Message, T extends Message> implements CommandHandler<Q> {
@@ -78,7 +78,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         this.askedField = creates && asked != null ? asked : null;
     }
 
-    /** A verb on a record that must exist. */
+    /** An RPC on a record that must exist. */
     public static <Q extends Message, T extends Message> RecordHandler<Q, T> changing(
             RecordKind<T> kind,
             Q request,
@@ -95,7 +95,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         return new RecordHandler<>(kind, request, response, target, checks, onExisting, false);
     }
 
-    /** A verb that may create its record if it does not exist. */
+    /** An RPC that may create its record if it does not exist. */
     public static <Q extends Message, T extends Message> RecordHandler<Q, T> creating(
             RecordKind<T> kind,
             Q request,

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * What replication adds to one command: it refuses replicated records outside the primary, gives their changes an
  * origin, and keeps the region's role in step with the replication record.
  *
- * <p>Every record that a command decides about passes {@link #touch}, so no verb has to consider regions. Thread: one.
+ * <p>Every record that a command decides about passes {@link #touch}, so no RPC has to consider regions. Thread: one.
  */
 public final class RegionContext {
     private static final long RETRY_DELAY_MS = 100;
@@ -57,7 +57,7 @@ public final class RegionContext {
         return isReplicated() && ReplicatedScope.covers(row().getScope(), ref.kind(), ref.name());
     }
 
-    /** For the verbs of replication itself, which check the role on their own. */
+    /** For the RPCs of replication itself, which check the role on their own. */
     public void exempt() {
         exempt = true;
     }

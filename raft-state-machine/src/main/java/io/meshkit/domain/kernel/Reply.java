@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /** A handler's reply to a command. */
 public sealed interface Reply {
     /**
-     * @param response     the verb's response, its {@code result} still empty
+     * @param response     the RPC's response, its {@code result} still empty
      * @param etag         of the record after the mutation, or empty
      * @param lastRevision of the record, used if nothing changed
      * @param encoded      the bytes of the response's first field if they are known, to avoid encoding it again

@@ -31,7 +31,7 @@ public final class Requests {
                 .build();
     }
 
-    /** The name of the request's verb, for example {@code CordonPeer}. */
+    /** The name of the request's RPC, for example {@code CordonPeer}. */
     public static String verb(Message request) {
         String name = request.getDescriptorForType().getName();
         return name.endsWith("Request") ? name.substring(0, name.length() - "Request".length()) : name;

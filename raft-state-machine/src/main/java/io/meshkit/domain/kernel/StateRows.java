@@ -79,7 +79,7 @@ public final class StateRows {
 
     /**
      * The oldest revision that a watch can receive, and up to which the past can be shown. After a restore the journal
-     * may reach further back, but it does not tell how the records of today came about.
+     * may reach further back, but it does not explain the current records.
      */
     public static long followableFrom(StateRow row) {
         return Math.max(oldestKept(row), row.getLowWatermarkRevision());

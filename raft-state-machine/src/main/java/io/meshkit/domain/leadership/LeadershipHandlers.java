@@ -17,7 +17,7 @@ import io.meshkit.v1.ResignResponse;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The verbs on leadership scopes. Renewal is not among them: keep-alives do not go through the log. */
+/** The RPCs on leadership scopes. Renewal is not among them: keep-alives do not go through the log. */
 public final class LeadershipHandlers {
     private LeadershipHandlers() {}
 

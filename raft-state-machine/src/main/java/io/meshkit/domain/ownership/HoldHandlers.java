@@ -27,8 +27,8 @@ import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
- * How workers say which shards they have. Each shard of a request has its own outcome, so that one that cannot be had
- * does not keep the worker from the others.
+ * The RPCs by which workers claim and release shards. Each shard of a request has its own outcome, so that one that is
+ * unavailable does not keep the worker from getting the others.
  */
 public final class HoldHandlers {
     private HoldHandlers() {}
@@ -140,7 +140,7 @@ public final class HoldHandlers {
             CommandContext context, Worker worker, RecordRef<Shard> ref, ShardClaim claim) {
         Shard shard = SHARD.get(context.view(), ref);
         if (shard != null && holds(worker, shard)) {
-            // Also if it was given to another meanwhile: that one waits until this worker lets go.
+            // Also if it was given to another meanwhile: that one waits until this worker releases it.
             return outcome(claim, ShardClaimOutcome.Kind.HELD)
                     .setEpoch(shard.getHolder().getEpoch())
                     .build();

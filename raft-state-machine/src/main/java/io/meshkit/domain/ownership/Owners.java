@@ -80,7 +80,7 @@ public final class Owners {
         return known.computeIfAbsent(nodeId, this::find);
     }
 
-    /** Whether the node must not lead shards any more: whoever leads need not be able to own. */
+    /** Whether the node must not lead shards any more: a shard's leader need not be able to own shards. */
     public boolean isLeaving(String nodeId) {
         Peer peer = PEER.get(view, PEER.ref(nodeId));
         return peer == null
@@ -111,7 +111,7 @@ public final class Owners {
         return ofAdminState(peer);
     }
 
-    /** Without a policy a draining peer keeps its shards, unless whoever drains it wants them moved. */
+    /** Without a policy a draining peer keeps its shards, unless the caller that drains it wants them moved. */
     private Standing ofAdminState(Peer peer) {
         PeerAdminState state = peer.getAdminState();
         boolean moves = policy != null || peer.getHandsOver();

@@ -27,7 +27,9 @@ import io.meshkit.v1.WorkerMutationResponse;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The beginning and end of the processes that work on shards. What they hold is the matter of {@link HoldHandlers}. */
+/**
+ * Starts and ends workers, the processes that work on shards. {@link HoldHandlers} manages the shards that they hold.
+ */
 public final class WorkerHandlers {
     private WorkerHandlers() {}
 

@@ -18,7 +18,7 @@ import io.meshkit.v1.UnquarantinePeerRequest;
 import java.util.List;
 import java.util.function.Function;
 
-/** The verbs that set what a peer may do. Setting the current state again succeeds and changes nothing. */
+/** The RPCs that set what a peer may do. Setting the current state again succeeds and changes nothing. */
 public final class PeerAdminHandlers {
     private PeerAdminHandlers() {}
 

@@ -33,7 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs that describe a peer; those that control what it may do are in {@link PeerAdminHandlers}. */
+/** The RPCs that describe a peer; those that control what it may do are in {@link PeerAdminHandlers}. */
 public final class PeerHandlers {
     private static final List<String> UPDATABLE = List.of(
             "role",

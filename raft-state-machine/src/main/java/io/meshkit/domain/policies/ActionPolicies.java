@@ -46,7 +46,7 @@ final class ActionPolicies implements Policies {
         return policies;
     }
 
-    /** Whether the policy names the verb, exactly or by its prefix. */
+    /** Whether the policy names the RPC, exactly or by its prefix. */
     static boolean names(ActionPolicy policy, String verb) {
         for (String named : policy.getVerbsList()) {
             if (named.endsWith(ANY) ? verb.startsWith(named.substring(0, named.length() - 1)) : named.equals(verb)) {
@@ -118,7 +118,7 @@ final class ActionPolicies implements Policies {
         return asked;
     }
 
-    /** What the policies require of a verb, whatever the record. */
+    /** What the policies require of an RPC, whatever the record. */
     List<PolicyRequirement> ofVerb(String verb) {
         return byId.values().stream()
                 .filter(policy -> names(policy, verb))
@@ -126,7 +126,7 @@ final class ActionPolicies implements Policies {
                 .toList();
     }
 
-    /** What the policies require of a verb on one record. */
+    /** What the policies require of an RPC on one record. */
     List<PolicyRequirement> ofRecord(String verb, String namespace, String cluster) {
         TreeSet<String> ids = new TreeSet<>();
         find(verb, verb, namespace, cluster, ids);

@@ -17,7 +17,7 @@ import io.meshkit.v1.PutActionPolicyRequest;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The verbs on policies. */
+/** The RPCs on policies. */
 public final class PolicyHandlers {
     private static final Pattern VERBS = Pattern.compile("\\*|[A-Z][A-Za-z0-9]{0,63}\\*?");
 
@@ -41,7 +41,7 @@ public final class PolicyHandlers {
                         (work, request, current) -> Decision.remove()));
     }
 
-    /** Whether the verbs exist is checked by the node that receives the request, because it depends on the version. */
+    /** Whether the RPCs exist is checked by the node that receives the request, because it depends on the version. */
     private static void check(ActionPolicy policy, Check check) {
         String field = "actionPolicy.";
         check.id(field + "id", policy.getId())
@@ -113,7 +113,7 @@ public final class PolicyHandlers {
         return ActionPolicies.all(view).ofRecord(verb, namespace, cluster);
     }
 
-    /** Whether the policy names the verb, exactly or by its prefix. */
+    /** Whether the policy names the RPC, exactly or by its prefix. */
     public static boolean names(ActionPolicy policy, String verb) {
         return ActionPolicies.names(policy, verb);
     }

@@ -24,7 +24,7 @@ final class Gets {
     /**
      * Returns the record as it is stored, with its etag, or NOT_FOUND; reads nothing if the request is malformed.
      *
-     * @param response the verb's empty response, with the field {@code etag} and one named after the record's kind
+     * @param response the RPC's empty response, with the field {@code etag} and one named after the record's kind
      */
     static <T extends Message> QueryResult answer(
             StoreView view, Check check, Supplier<RecordRef<T>> named, Message response) {

@@ -25,7 +25,7 @@ import io.meshkit.v1.ListWorkersRequest;
 import io.meshkit.v1.ListWorkersResponse;
 import java.util.List;
 
-/** Reads workers, and what there is about rebalancing. */
+/** Reads workers, and rebalancing data. */
 public final class OwnershipQueries {
     private OwnershipQueries() {}
 

@@ -9,10 +9,10 @@ import io.meshkit.v1.ErrorDetail;
 import java.util.OptionalLong;
 
 /**
- * The handler of one verb that reads.
+ * The handler of one RPC that reads.
  *
- * @param request the verb's empty request message
- * @param <Q>     the verb's request message
+ * @param request the RPC's empty request message
+ * @param <Q>     the RPC's request message
  */
 public record QueryHandler<Q extends Message>(Q request, Answer<Q> answer) {
     /** Answers from the view. */

@@ -22,7 +22,7 @@ import io.meshkit.v1.ServiceEndpoint;
 import java.util.List;
 import java.util.Objects;
 
-/** Reads services, and whom they stand for. */
+/** Reads services, and the peers that they resolve to. */
 public final class ServiceQueries {
     private ServiceQueries() {}
 

@@ -69,7 +69,7 @@ public final class WatchFilter {
     }
 
     /**
-     * The filter for the request of a verb of kind WATCH.
+     * The filter for the request of an RPC of kind WATCH.
      *
      * @param check collects errors in the request; if there are any, the returned filter is ignored
      * @throws IllegalArgumentException if the message is no such request

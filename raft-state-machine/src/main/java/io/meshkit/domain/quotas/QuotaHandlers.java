@@ -13,7 +13,7 @@ import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.QuotaMutationResponse;
 import java.util.List;
 
-/** The verbs on quotas. */
+/** The RPCs on quotas. */
 public final class QuotaHandlers {
     private QuotaHandlers() {}
 

@@ -73,7 +73,7 @@ final class CreatePlanHandler implements CommandHandler<CreateRebalancePlanReque
     public Reply decide(CommandContext context, CreateRebalancePlanRequest request) {
         String namespace = request.getNamespace();
         RebalancePlan.Builder plan = begun(context, namespace).setForced(request.getForce());
-        // First the right to do it: other refusals tell about the namespace.
+        // First the right to do it: other refusals reveal something about the namespace.
         ErrorDetail refusal = context.refusalToPut(REBALANCE_PLAN.refOf(plan.build()), plan.build());
         if (refusal == null) {
             refusal = PlanHandlers.busy(context, namespace, "");

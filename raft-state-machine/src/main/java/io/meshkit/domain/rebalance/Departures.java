@@ -12,7 +12,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
 import java.util.TreeSet;
 
-/** The peers whose shards go to others: they have left, or somebody drains them. */
+/** The peers whose shards must move, because they have left or are draining. */
 public final class Departures {
     private Departures() {}
 

@@ -25,7 +25,7 @@ import java.util.Locale;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs that steer a plan. Setting the state that it has succeeds and changes nothing. */
+/** The RPCs that steer a plan. Setting the state that it has succeeds and changes nothing. */
 public final class PlanHandlers {
     private PlanHandlers() {}
 

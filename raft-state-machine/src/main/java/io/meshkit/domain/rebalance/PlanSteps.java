@@ -143,7 +143,9 @@ final class PlanSteps {
         return move;
     }
 
-    /** The holder has not let go in time: the shard stays its, rather than with nobody in the end. */
+    /**
+     * The holder has not released the shard in time: it keeps the shard, which would otherwise end up without an owner.
+     */
     private RebalanceMove takeBack(RebalanceMove move, RecordRef<Shard> ref, Shard shard) {
         give(ref, shard, move.getFromNodeId());
         String why = move.getFromNodeId() + " did not let go within " + policy.moveTimeoutMs() + " ms";

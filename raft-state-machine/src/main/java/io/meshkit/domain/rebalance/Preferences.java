@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** What the policy prefers, prepared for many questions. Thread: one. */
+/** The policy's placement preferences, prepared for repeated lookups. Thread: one. */
 final class Preferences {
     private final TreeSet<String> nodes;
     private final PlacementStrategy.@Nullable Placer placer;

@@ -18,7 +18,7 @@ import io.meshkit.v1.RebalancePolicyMutationResponse;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The verbs on rebalance policies. */
+/** The RPCs on rebalance policies. */
 public final class RebalancePolicyHandlers {
     private static final long DAY_MS = 86_400_000;
     private static final String FIELD = "rebalancePolicy.";

@@ -73,7 +73,7 @@ final class RollbackPlanHandler implements CommandHandler<RollbackRebalancePlanR
                         .build());
     }
 
-    /** The new plan takes over the moves that are under way, too. */
+    /** The new plan takes over the moves that are in progress, too. */
     private static RebalancePlan ended(CommandContext context, RebalancePlan plan) {
         RebalancePlan.Builder ended =
                 PlanHandlers.cancelled(context, plan).toBuilder().setEndedAt(context.time());

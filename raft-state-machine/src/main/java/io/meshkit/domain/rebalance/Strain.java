@@ -5,7 +5,8 @@ import java.util.Collection;
 import java.util.function.ToDoubleFunction;
 
 /**
- * How well a node does by its last report, next to the others: queues and latencies mean something only in comparison.
+ * A node's health according to its last report, relative to the other nodes: queues and latencies are meaningful only
+ * in comparison.
  *
  * @param pending the median of the nodes' queues
  * @param latency the median of their 99th percentiles

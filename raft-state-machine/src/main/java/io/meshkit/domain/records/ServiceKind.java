@@ -44,7 +44,7 @@ public final class ServiceKind implements RecordKind<Service> {
         return true;
     }
 
-    /** The name, because whoever may set a service's role could otherwise take over the calls to any name. */
+    /** The name, because anyone who may set a service's role could otherwise take over the calls to any name. */
     @Override
     public String peerRole(Service service) {
         return service.getName();

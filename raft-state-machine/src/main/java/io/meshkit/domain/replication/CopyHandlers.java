@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Takes over the records of another region, by revision or by backfill. Only the leader proposes these. */
+/** Copies the records of another region, by revision or by backfill. Only the leader proposes these. */
 public final class CopyHandlers {
     private CopyHandlers() {}
 

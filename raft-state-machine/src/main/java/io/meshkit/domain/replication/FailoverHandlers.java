@@ -23,8 +23,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the primary changes. A planned failover is decided in the old primary's log alone: until it hands over there it
- * can go on itself, and afterwards it never does. So no lost answer can leave two primaries.
+ * How the primary changes. A planned failover is decided in the old primary's log alone: it may continue as the primary
+ * until the handover is in that log, and never afterwards. So a lost response cannot leave two primaries.
  */
 public final class FailoverHandlers {
     private FailoverHandlers() {}

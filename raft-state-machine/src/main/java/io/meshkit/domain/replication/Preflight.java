@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The checks before a promotion; a dry run and the real one make the same.
+ * The checks before a promotion; they are the same for a dry run and a real promotion.
  *
  * @param observed the regions as the node that received the request saw them
  */

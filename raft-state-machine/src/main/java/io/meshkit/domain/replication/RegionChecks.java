@@ -16,7 +16,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Errors in what a request says about regions, whatever the state. */
+/** Checks on a request's regions that do not depend on the state. */
 final class RegionChecks {
     private static final int NAME_MAX = 63;
     private static final int PORT_MAX = 65_535;

@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The verbs by which quorums become regions, and stop being so. */
+/** The RPCs by which quorums join and leave a replication as regions. */
 public final class RegionHandlers {
     private RegionHandlers() {}
 

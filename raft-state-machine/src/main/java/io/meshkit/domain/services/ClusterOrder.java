@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.TreeMap;
 
-/** In which order the descriptors want the clusters to be called. Immutable. */
+/** The order in which clusters are called, according to their descriptors. Immutable. */
 public final class ClusterOrder {
     private final TreeMap<String, Cluster> clusters = new TreeMap<>();
 

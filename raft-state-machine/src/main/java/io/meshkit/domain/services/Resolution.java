@@ -15,7 +15,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A service at one moment: whom its calls go to. xDS, DNS and ResolveService all answer from this. Immutable. */
+/**
+ * A service at one moment: the peers that receive its calls. xDS, DNS and ResolveService all answer from this.
+ * Immutable.
+ */
 public final class Resolution {
     /** Envoy refuses more. */
     private static final int PRIORITIES_MAX = 128;

@@ -16,7 +16,7 @@ import io.meshkit.v1.ServiceSubset;
 import java.util.List;
 import java.util.TreeSet;
 
-/** The verbs on services. */
+/** The RPCs on services. */
 public final class ServiceHandlers {
     private static final int PORT_MAX = 65_535;
 

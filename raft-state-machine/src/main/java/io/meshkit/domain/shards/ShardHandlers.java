@@ -33,7 +33,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The verbs on shards.
+ * The RPCs on shards.
  *
  * <p>Invariant: the owner epoch of a namespace and shard id grows whenever the owner changes, including from or to no
  * owner and across a deletion, and never goes back.
@@ -141,7 +141,10 @@ public final class ShardHandlers {
         return Decision.put(shard.build());
     }
 
-    /** The registry chooses among workers, so whoever upserts their shard without an owner does not mean to move it. */
+    /**
+     * The registry chooses among workers, so a caller that upserts their shard without an owner does not mean to move
+     * it.
+     */
     private static Shard withWorkerKept(CommandContext context, Shard asked, @Nullable Shard current) {
         if (current == null
                 || current.getOwnerNodeId().isEmpty()

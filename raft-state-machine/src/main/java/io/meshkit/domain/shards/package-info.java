@@ -1,5 +1,5 @@
 /**
- * The verbs on shards: placement, ownership with an epoch, status.
+ * The RPCs on shards: placement, ownership with an epoch, status.
  *
  * <p>Called through {@code io.meshkit.domain.CommandHandlers}. Pure: the same view and request give the same decision
  * on every replica.

@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies several verbs in order, each seeing the changes of the ones before, atomically and in one revision.
+ * Applies several RPCs in order, each seeing the changes of the ones before, atomically and in one revision.
  *
  * <p>Atomicity comes from the command itself: all staged changes of a rejected command are discarded.
  */

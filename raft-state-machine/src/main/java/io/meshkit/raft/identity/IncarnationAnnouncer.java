@@ -38,7 +38,7 @@ final class IncarnationAnnouncer {
     private final PeerRpc peers;
     private final Supplier<Membership> membership;
     private final BiConsumer<NodeId, String> onObjection;
-    private final Map<NodeId, Long> toldNanos = new HashMap<>();
+    private final Map<NodeId, Long> notifiedNanos = new HashMap<>();
     private final Set<NodeId> asked = new HashSet<>();
     private boolean hasLooked;
     private long lookedNanos;
@@ -76,8 +76,8 @@ final class IncarnationAnnouncer {
     }
 
     private synchronized boolean begin(NodeId member, long nowNanos) {
-        Long told = toldNanos.get(member);
-        boolean isDue = told == null || nowNanos - told >= TimeUnit.MILLISECONDS.toNanos(AGAIN_MS);
+        Long notified = notifiedNanos.get(member);
+        boolean isDue = notified == null || nowNanos - notified >= TimeUnit.MILLISECONDS.toNanos(AGAIN_MS);
         return isDue && asked.add(member);
     }
 
@@ -86,7 +86,7 @@ final class IncarnationAnnouncer {
         synchronized (this) {
             asked.remove(member);
             if (failure == null) {
-                toldNanos.put(member, askedNanos);
+                notifiedNanos.put(member, askedNanos);
             }
         }
         if (failure != null || objection == null) {

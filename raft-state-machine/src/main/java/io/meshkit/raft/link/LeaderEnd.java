@@ -19,7 +19,7 @@ import org.apache.ratis.thirdparty.io.netty.channel.ChannelHandlerContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's end of one link. One append is under way at a time; entries that come meanwhile share the next.
+ * The leader's end of one link. One append is in flight at a time; entries that come meanwhile share the next.
  *
  * <p>Thread: any number; the work is done on the links'.
  */
@@ -31,7 +31,7 @@ final class LeaderEnd extends LinkEnd {
     private final String follower;
     private final Queue<CompletableFuture<Long>> termsAsked = new ArrayDeque<>();
     private volatile @Nullable Awaited awaited;
-    private volatile long commitTold = RaftLog.INVALID_LOG_INDEX;
+    private volatile long commitSent = RaftLog.INVALID_LOG_INDEX;
     private volatile boolean answered;
     private volatile boolean closed;
 
@@ -63,7 +63,7 @@ final class LeaderEnd extends LinkEnd {
         return answered;
     }
 
-    /** How long the append under way has waited; empty if there is none. */
+    /** How long the append in flight has waited; empty if there is none. */
     OptionalLong waitedNanos() {
         Awaited append = awaited;
         return append == null ? OptionalLong.empty() : OptionalLong.of(System.nanoTime() - append.sentNanos());
@@ -79,12 +79,12 @@ final class LeaderEnd extends LinkEnd {
         later(() -> send(Frames.APPEND));
     }
 
-    /** False if an append is under way, so that nothing is sent. */
+    /** False if an append is in flight, so that nothing is sent. */
     boolean sendCommit() {
         if (awaited != null) {
             return false;
         }
-        if (commitTold < feed.committed()) {
+        if (commitSent < feed.committed()) {
             later(() -> send(Frames.COMMIT));
         }
         return true;
@@ -137,7 +137,7 @@ final class LeaderEnd extends LinkEnd {
                     metrics.getGrpcLogAppenderLatencyTimer(follower, heartbeat).time());
             metrics.onRequestCreate(heartbeat);
         }
-        commitTold = request.getLeaderCommit();
+        commitSent = request.getLeaderCommit();
         Frames.send(channel, kind, request);
     }
 

@@ -12,8 +12,9 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a link sends to a follower, and what Ratis learns from the replies. Ratis is told only of acknowledged entries, so its
- * appender can take over at any moment. Each exception here asks for that. Thread: the links'.
+ * What a link sends to a follower, and what Ratis learns from the replies. Ratis is notified only of acknowledged
+ * entries, so its appender can take over at any moment. Any exception thrown here triggers that takeover. Thread: the
+ * links'.
  */
 final class LinkFeed {
     /** An append takes no further entry beyond this size. */

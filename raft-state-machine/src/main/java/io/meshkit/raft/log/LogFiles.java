@@ -83,7 +83,7 @@ public final class LogFiles {
             return;
         }
         connect();
-        if (!mendEnd(newest)) {
+        if (!repairEnd(newest)) {
             return;
         }
         long first = files.getFirst().first();
@@ -153,7 +153,7 @@ public final class LogFiles {
     }
 
     /** Makes the log end with a complete entry. False if it was damaged, covered by the store and so removed. */
-    private boolean mendEnd(SegmentEntries entries) throws StartupException, IOException {
+    private boolean repairEnd(SegmentEntries entries) throws StartupException, IOException {
         SegmentFile file = files.getLast();
         long whole = lastIndex(file, entries);
         // The last index that the file is known to have held.

@@ -12,7 +12,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.Nullable;
 
-/** Ratis's sender of the log to one follower, without work that serves nobody. It rests while a link stands in. */
+/** Ratis's sender of the log to one follower, without unnecessary work. It is idle while a link replaces it. */
 final class LeanAppender extends GrpcLogAppender {
     private final FollowerLink link;
 
@@ -25,7 +25,7 @@ final class LeanAppender extends GrpcLogAppender {
         return link;
     }
 
-    /** Tells the follower the commit index; false if that may have to be repeated. */
+    /** Sends the commit index to the follower; false if that may have to be repeated. */
     boolean sendCommit() {
         if (link.isInUse()) {
             return link.sendCommit();

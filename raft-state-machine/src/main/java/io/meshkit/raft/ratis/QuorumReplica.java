@@ -98,7 +98,7 @@ public final class QuorumReplica implements RatisReplica {
         this.sweeper = new Sweeper(
                 "raft-sweeper-" + config.self(),
                 System::nanoTime,
-                this::isCalm,
+                this::isIdle,
                 List.of(
                         proposer::sweep,
                         barrier::sweep,
@@ -114,7 +114,7 @@ public final class QuorumReplica implements RatisReplica {
     }
 
     /** A follower that hears its leader has no commit index to spread, and no election to hasten. */
-    private boolean isCalm() {
+    private boolean isIdle() {
         return hasSpreadAll
                 ? barrier.isIdle()
                 : leadership.leader().filter(core.leaderStreams()::isOpen).isPresent();

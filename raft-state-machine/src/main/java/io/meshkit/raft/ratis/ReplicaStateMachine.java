@@ -52,8 +52,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies committed entries: one batch per entry, holding the entry's own writes and its (term, index).
  *
- * <p>The store has no write-ahead log. What it loses in a crash is replayed from the Raft log: Ratis is told that the
- * store's position is the latest snapshot, and no entry is dropped beyond a position that has been flushed.
+ * <p>The store has no write-ahead log. What it loses in a crash is replayed from the Raft log: Ratis is notified that
+ * the store's position is the latest snapshot, and no entry is dropped beyond a position that has been flushed.
  *
  * <p>Apply is synchronous on Ratis's one updater thread, so Ratis's applied index is never ahead of what readers see.
  * It does not fail: an invalid command of a client gets a rejection as its outcome, and any other failure halts the
@@ -129,7 +129,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
      * Sets what is known only once Ratis has been started.
      *
      * @param hold the position up to which a snapshot may claim to cover the applied log
-     * @param drop is told the index of that position once the store is flushed
+     * @param drop receives the index of that position once the store is flushed
      */
     void attach(UnaryOperator<LogPosition> hold, LongConsumer drop, Supplier<Membership> members) {
         coverable = hold;

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Fetches another member's state when the leader no longer has the log entries that this member lacks.
  *
- * <p>When {@link #fetch} returns, a restart would already open the fetched store. Only then is Ratis told that it is
- * installed, since Ratis may drop the log below it at any time after that.
+ * <p>When {@link #fetch} returns, a restart would already open the fetched store. Only then is Ratis notified that it
+ * is installed, since Ratis may drop the log below it at any time after that.
  *
  * <p>Thread: one at a time.
  */

@@ -68,7 +68,7 @@ import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 import net.jqwik.api.Tuple;
 
-/** Rights come first: whoever may touch nothing is told the same by a registry full of records as by an empty one. */
+/** Rights come first: a caller without access gets the same answer from a full registry as from an empty one. */
 class ForbiddenProperties {
     /** Of bindings that cover nothing there is. */
     private static final Caller OUTSIDER =
@@ -182,7 +182,7 @@ class ForbiddenProperties {
     }
 
     @Property(tries = 400, edgeCases = EdgeCasesMode.NONE, seed = "1")
-    void refusal_ofWhoMayTouchNothing_tellsNothingOfTheState(
+    void refusal_ofACallerWithoutAccess_revealsNothingOfTheState(
             @ForAll("history") List<Message> history, @ForAll("any") Message probe) {
         try (Registry empty = registry();
                 Registry full = registry()) {
@@ -195,7 +195,7 @@ class ForbiddenProperties {
         }
     }
 
-    /** Verbs that no binding can be narrowed for are refused before they are decided at all. */
+    /** RPCs that no binding can be narrowed for are refused before they are decided at all. */
     @Example
     void probes_coverEveryVerbThatBindingsCanBeNarrowedFor() {
         TreeSet<String> probed = new TreeSet<>(List.of("ApproveMutation", "RejectMutation"));

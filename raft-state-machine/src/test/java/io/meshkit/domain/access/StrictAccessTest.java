@@ -258,7 +258,7 @@ class StrictAccessTest {
                         .toList());
     }
 
-    // ---- the last way in -------------------------------------------------------------------------------------
+    // ---- admin lockout ---------------------------------------------------------------------------------------
 
     private String bind(String principal) {
         Binding binding = grant(role("mesh.admin").setPrincipal(principal)).record("binding");
@@ -288,7 +288,7 @@ class StrictAccessTest {
     }
 
     @Test
-    void lastWayIn_isACredentialToo_whateverTakesItAway() {
+    void lastAdminAccess_isACredentialToo_whateverTakesItAway() {
         String certificate = bind(ADMIN);
         assertThat(until()).isEqualTo(AdminAccess.LASTING);
         bind("ann");
@@ -334,7 +334,7 @@ class StrictAccessTest {
     }
 
     @Test
-    void lastWayIn_byARoleOfOnesOwn_orByAGroup_counts() {
+    void lastAdminAccess_byARoleOfOnesOwn_orByAGroup_counts() {
         PutRoleRequest boss = PutRoleRequest.newBuilder()
                 .setRole(Role.newBuilder()
                         .setName("boss")

@@ -221,7 +221,7 @@ class JoinTokensTest {
     }
 
     @Test
-    void issue_forgetsWhatEndedADayAgo_aFewAtATime() {
+    void issue_forgetsWhatExpiredADayAgo_aFewAtATime() {
         for (int i = 0; i < 2 * DomainLimits.BOOTSTRAP_SWEEP; i++) {
             issued(issue("old-" + i));
         }

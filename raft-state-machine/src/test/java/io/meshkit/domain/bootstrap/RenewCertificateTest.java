@@ -188,7 +188,7 @@ class RenewCertificateTest {
     }
 
     @Test
-    void renew_ofOneThatHasEnded_isRefused() {
+    void renew_ofOneThatHasExpired_isRefused() {
         WorkloadCertificate old = joined(HOUR_MS);
         WorkloadCertificate next =
                 registry.mutate(holder(old), asking().build()).record("certificate");
@@ -229,7 +229,7 @@ class RenewCertificateTest {
     }
 
     @Test
-    void renew_byWhoeverHasNoCertificateOfOurs_isRefused() {
+    void renew_byACallerWithoutOurCertificate_isRefused() {
         WorkloadCertificate old = joined(HOUR_MS);
         refused(
                 registry.mutate(ROOT, asking().build()),

@@ -97,7 +97,7 @@ class RevokeCertificatesTest {
         return answer.record("certificate");
     }
 
-    /** Whoever shows the certificate. */
+    /** A caller that presents the certificate. */
     private static Caller holder(WorkloadCertificate certificate) {
         return new Caller(
                 certificate.getSpiffeId(),
@@ -304,7 +304,7 @@ class RevokeCertificatesTest {
     }
 
     @Test
-    void byWhoeverIsNoAdministrator_isRefused() {
+    void byANonAdministrator_isRefused() {
         ok(issue("j", "").build());
         WorkloadCertificate one = joined("j", GW1);
 

@@ -152,7 +152,7 @@ class PagingTest {
     }
 
     @Test
-    void diff_tellsEveryChangeOnce_inPages() {
+    void diff_reportsEveryChangeOnce_inPages() {
         assign("sa", "two");
         registry.mutate(DeleteShardRequest.newBuilder()
                 .setNamespace("n")

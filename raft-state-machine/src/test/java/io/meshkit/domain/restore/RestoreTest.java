@@ -197,7 +197,7 @@ class RestoreTest {
         assertThat(target.mutate(restore(part(1, List.of(peer)))).code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
     }
 
-    /** Else whoever may restore could change, by a file, what two have to agree on. */
+    /** Otherwise anyone who may restore could use a file to make a change that needs approval. */
     @Test
     void policies_askForApproval_ofARestoreToo() {
         target.seedAccess();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A member that fetches a checkpoint has it installed whoever leads by then. */
+/** A member that fetches a checkpoint has it installed, whichever member leads by then. */
 @Order(1)
 class CatchingUpTest {
     /** Takes no snapshots by itself; drops all log that one covers. */

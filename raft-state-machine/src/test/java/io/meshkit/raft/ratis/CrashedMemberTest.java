@@ -87,7 +87,7 @@ class CrashedMemberTest {
             adoptStoreOf(quorum.leader(), quorum.directory(away));
             quorum.stopAll();
 
-            // Nobody is there to tell it.
+            // No member is there to notify it.
             assertThat(quorum.start(away).membership()).isEqualTo(members);
         }
     }

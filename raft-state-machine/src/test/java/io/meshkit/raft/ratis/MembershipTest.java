@@ -91,7 +91,7 @@ class MembershipTest {
     }
 
     @Test
-    void removedMember_isToldAndStops_andTheOthersGoOn() throws Exception {
+    void removedMember_isNotifiedAndStops_andTheOthersGoOn() throws Exception {
         start(SNAPSHOTS);
         NodeId leaving = quorum.follower().self();
 

@@ -55,7 +55,7 @@ class ProgressWatchTest {
     }
 
     @Test
-    void quietQuorumASilentLeaderAndAFetchUnderWay_areNoTrouble() {
+    void quietQuorumASilentLeaderAndAFetchInFlight_areNoTrouble() {
         hears(10, 3 * ProgressWatch.STUCK_MS);
         hears(12, 1_000);
         for (int i = 0; i < 100; i++) {

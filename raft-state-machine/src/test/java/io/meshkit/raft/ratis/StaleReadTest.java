@@ -25,7 +25,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  * linearizable read gives a value that has been overwritten, and our barrier refuses.
  *
  * <p>Ratis skips the confirmation for an index that a majority has confirmed once in this term. If the first half of
- * this test ever fails with a newer Ratis, that has been mended there, and ADR-0002 can be looked at again.
+ * this test ever fails with a newer Ratis, that has been fixed there, and ADR-0002 can be looked at again.
  */
 @Isolated("It injects faults into every Ratis server of the JVM.")
 class StaleReadTest {

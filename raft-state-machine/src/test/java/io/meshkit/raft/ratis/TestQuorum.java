@@ -85,7 +85,7 @@ public final class TestQuorum implements AutoCloseable {
     /** Why members asked to be started again. */
     final List<String> restarts = Collections.synchronizedList(new ArrayList<>());
 
-    /** Members that were told that they are removed. */
+    /** Members that were notified of their removal. */
     final Set<NodeId> removed = ConcurrentHashMap.newKeySet();
 
     /** Checkpoints fetched, by who fetched. */

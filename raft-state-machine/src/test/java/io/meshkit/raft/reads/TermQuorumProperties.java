@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.UniqueElements;
 class TermQuorumProperties {
     private static final long TERM = 7;
 
-    /** The argument of the barrier: whoever is elected next needs a voter that confirmed, in every configuration. */
+    /** The argument of the barrier: the next leader needs a voter that confirmed, in every configuration. */
     @Property(seed = "1")
     void confirmed_leavesNoMajorityForANewerTerm(
             @ForAll @Size(min = 1, max = 7) @UniqueElements List<@IntRange(min = 1, max = 9) Integer> current,

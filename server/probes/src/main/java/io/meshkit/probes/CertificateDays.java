@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Fails when a certificate that a node shows or trusts ends within {@code days}. */
+/** Fails when a certificate that a node presents or trusts expires within {@code days}. */
 public final class CertificateDays {
     private CertificateDays() {}
 

@@ -42,7 +42,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void stop_killsWhoeverDoesNotListen() throws Exception {
+    void stop_killsAProcessThatIgnoresIt() throws Exception {
         start("exec sleep 600");
         assertThat(process.stop(Duration.ofSeconds(50))).isTrue();
 

@@ -24,9 +24,9 @@ import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
 /**
- * How many records of one kind expire within the next days, as this node knows them: for alerts. Records made for no
- * longer than that are left out, because their end is no news. Reads the records again only when they have changed.
- * Thread: any number.
+ * How many records of one kind expire within the next days, as this node knows them: for alerts. Records with a
+ * lifetime no longer than that are excluded, because their expiry is expected. Reads the records again only when they
+ * have changed. Thread: any number.
  */
 public final class AccessEnds<T extends Message> {
     static final long SOON_MS = TimeUnit.DAYS.toMillis(7);

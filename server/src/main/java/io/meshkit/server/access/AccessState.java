@@ -99,7 +99,7 @@ public final class AccessState implements ApplyListener {
         }
     }
 
-    /** Never goes back, whoever has read the state first. */
+    /** Never goes back, whichever thread reads the state first. */
     private void reached(long changed) {
         revision.accumulateAndGet(changed, Math::max);
     }

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Until when anybody can administer the registry, as this node knows it: for the quorum's status and for alerts. Reads
- * the records again when they have changed or when the end that was found has passed. Thread: any number.
+ * When the last admin access to the registry expires, as this node knows it: for the quorum's status and for alerts.
+ * Reads the records again when they have changed or when that time has passed. Thread: any number.
  */
 public final class AdminHorizon {
     /** Warns this long before the end: time to issue another credential. */

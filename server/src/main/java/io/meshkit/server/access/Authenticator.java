@@ -15,12 +15,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the principal behind a credential and checks it against a verb's rule, in the same way for gRPC, REST and plain
+ * Finds the principal behind a credential and checks it against an RPC's rule, in the same way for gRPC, REST and plain
  * routes. This is an early check by what this node knows: mutations are checked again when they are applied, reads in
  * the state that they are answered from.
  *
- * <p>An invalid bearer token is refused even beside a good certificate: whoever sends a token wants it to be used.
- * Thread: any number.
+ * <p>An invalid bearer token is refused even beside a good certificate: a caller that sends a token wants it to be
+ * used. Thread: any number.
  */
 public final class Authenticator {
     private final List<AuthenticationProvider> providers;

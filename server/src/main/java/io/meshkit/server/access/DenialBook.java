@@ -16,11 +16,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Denied attempts that wait to be written to the audit history. They are gathered so that a flood of them stays small:
- * one row for each principal, credential, verb and code.
+ * one row for each principal, credential, RPC and code.
  *
- * <p>Unauthenticated attempts are not told apart by verb, so that callers without a credential cannot fill the history.
- * When the book is full, attempts that match none of its rows are counted in one row without an actor. Thread: any
- * number; waits for nothing but its own lock.
+ * <p>Unauthenticated attempts are not distinguished by RPC, so that callers without a credential cannot fill the
+ * history. When the book is full, attempts that match none of its rows are counted in one row without an actor. Thread:
+ * any number; waits for nothing but its own lock.
  */
 public final class DenialBook {
     private final String node;

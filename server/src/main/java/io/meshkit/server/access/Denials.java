@@ -42,7 +42,7 @@ public final class Denials {
     /**
      * @param who   the principal, or what is known about the caller
      * @param proof the credential, as in audit entries
-     * @param what  the verb or path
+     * @param what  the RPC or path
      * @return the error, to be thrown
      */
     public RegistryException deny(ErrorDetail refusal, String who, String proof, String what) {

@@ -4,7 +4,7 @@ import io.meshkit.server.clock.Pause;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/** Writes down what a node has gathered: at an interval, and a last time when the node stops. */
+/** Flushes what a node has buffered: periodically, and once more when the node stops. */
 final class FlushThread implements AutoCloseable {
     private static final long SUBMIT_MS = 5_000;
     private static final long LAST_SUBMIT_MS = 1_000;

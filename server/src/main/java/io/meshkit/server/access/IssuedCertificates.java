@@ -12,8 +12,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 
 /**
- * Holds certificates of the workload CA to what the registry has issued. The CA's key is on every node that issues certificates:
- * without this check, whoever copied it could sign a certificate with an administrator's name. Thread: any number.
+ * Accepts a certificate of the workload CA only if the registry has issued it. The CA's key is on every node that
+ * issues certificates: without this check, anyone who copied it could sign a certificate with an administrator's name.
+ * Thread: any number.
  */
 public final class IssuedCertificates {
     /** When more are known, all are checked again. */

@@ -11,7 +11,7 @@ import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The credentials that a caller shows.
+ * The credentials that a caller presents.
  *
  * @param authorization the header's value, or null
  * @param certificate   verified by TLS, or null

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores access for whoever owns the machines: a file beside the access file, in the same format. The leader adds its
+ * Restores access for the owner of the machines: a file beside the access file, in the same format. The leader adds its
  * principals to the access records.
  *
  * <p>It counts once, for an hour, and only if nobody but the owner of this process, or root, could have written it.
@@ -40,7 +40,7 @@ public final class RestoreFile {
     private final LongSupplier clockMs;
 
     /**
-     * @param dataDirectory belongs to whoever runs the node
+     * @param dataDirectory belongs to the user that runs the node
      * @param clockMs       Unix ms
      */
     public RestoreFile(Path accessFile, Path dataDirectory, LongSupplier clockMs) {

@@ -10,7 +10,7 @@ public final class TokenProvider implements AuthenticationProvider {
     private final AccessState access;
     private final TokenUses uses;
 
-    /** @param uses is told about each use of a valid token */
+    /** @param uses is notified of each use of a valid token */
     public TokenProvider(AccessState access, TokenUses uses) {
         this.access = access;
         this.uses = uses;

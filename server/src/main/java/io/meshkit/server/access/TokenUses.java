@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * When tokens were last shown to this node, until that is recorded: at most once an hour for each token, so that
+ * When tokens were last presented to this node, until that is recorded: at most once an hour for each token, so that
  * callers that only read cost the log next to nothing.
  *
  * <p>Never holds more entries than there are tokens, because only valid ones are noted. Thread: any number may note;

@@ -1,7 +1,7 @@
 /**
- * Who calls and what they may do: principals, scopes, and the interceptor that checks every verb's rule.
+ * Who calls and what they may do: principals, scopes, and the interceptor that checks every RPC's rule.
  *
- * <p>Invariant: nothing passes without a principal whose scopes include the verb's, except the health check.
+ * <p>Invariant: nothing passes without a principal whose scopes include the RPC's, except the health check.
  */
 @NullMarked
 package io.meshkit.server.access;

@@ -131,7 +131,7 @@ public final class Admission {
         };
     }
 
-    /** The calls under way now, and the limits. */
+    /** The calls in flight now, and the limits. */
     public AdmissionCapacity capacity() {
         AdmissionLimits now = limits.get();
         return AdmissionCapacity.newBuilder()

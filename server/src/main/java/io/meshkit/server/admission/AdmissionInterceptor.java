@@ -20,7 +20,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
     private final Admission admission;
     private final Map<String, Scope> scopes;
 
-    /** @param scopes by full method name: verbs of SCOPE_ADMIN may use the reserve */
+    /** @param scopes by full method name: RPCs of SCOPE_ADMIN may use the reserve */
     public AdmissionInterceptor(Admission admission, Map<String, Scope> scopes) {
         this.admission = admission;
         this.scopes = Map.copyOf(scopes);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Gives the client port of a first member, which has a certificate of its own, the one that the registry has issued for
- * this member. Certificates of others, of a public CA for example, are left to their issuer. One thread at a time.
+ * this member. Certificates from other issuers, such as a public CA, are left to their issuer. One thread at a time.
  */
 final class ClientPortCertificate {
     private static final Logger LOG = LoggerFactory.getLogger(ClientPortCertificate.class);

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads our records for the original's verbs. Where the original has no pages, reads all pages, up to a limit.
+ * Reads our records for the original's RPCs. Where the original has no pages, reads all pages, up to a limit.
  *
  * <p>Thread: any number; blocks the caller.
  */
@@ -42,10 +42,10 @@ final class ControlReads {
     private final Asker reads;
     private final Leases leases;
 
-    /** Calls one of our read verbs. */
+    /** Calls one of our read RPCs. */
     @FunctionalInterface
     interface Asker {
-        /** @throws RegistryException like the verb itself */
+        /** @throws RegistryException like the RPC itself */
         <R extends Message> R ask(Message request, R response, Deadline deadline);
     }
 

@@ -46,7 +46,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 
-/** Binds the services of the original's contract; a new verb adds a line here. Thread: any number. */
+/** Binds the services of the original's contract; a new RPC adds a line here. Thread: any number. */
 public final class ControlServices {
     private static final String DIFF_EVENT = "shard.diff";
     /** Our watch can filter only by one exact name, so it watches all scopes, and the filter is applied afterwards. */
@@ -58,8 +58,8 @@ public final class ControlServices {
     private final InstantSource clock;
 
     /**
-     * @param reads answers reads, as for our own verbs
-     * @param leases the verb ListLeases
+     * @param reads answers reads, as for our own RPCs
+     * @param leases the RPC ListLeases
      * @param node   this node's id
      */
     public ControlServices(Reads reads, NodeVerbs leases, WatchVerbs watches, String node, InstantSource clock) {
@@ -69,7 +69,7 @@ public final class ControlServices {
         this.clock = clock;
     }
 
-    /** @param services binds the verbs with a single response */
+    /** @param services binds the RPCs with a single response */
     public List<ServerServiceDefinition> bind(Services services) {
         return List.of(shards(services), leadership(), rest(services));
     }

@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A streaming verb of another contract, served by one of our watches.
+ * A streaming RPC of another contract, served by one of our watches.
  *
  * <p>The watch treats the foreign call like its own, so it keeps to the receiver's pace and ends when the caller loses
  * its rights, as every watch does. Each message is decoded again for each watcher, which is acceptable because there
@@ -33,7 +33,7 @@ final class ForeignWatch<Q, R> implements ServerCallHandler<Q, R> {
     private final Function<Q, Translation<R>> translation;
 
     /**
-     * @param ours        our verb that serves it
+     * @param ours        our RPC that serves it
      * @param request     translates the request; may refuse it with a {@link RegistryException}
      * @param translation creates the translation of the messages for one call
      */

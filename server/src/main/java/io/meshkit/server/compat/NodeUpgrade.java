@@ -25,7 +25,7 @@ final class NodeUpgrade {
     private final Asker verbs;
     private final String node;
 
-    /** Calls one of our verbs for the current caller. */
+    /** Calls one of our RPCs for the current caller. */
     @FunctionalInterface
     interface Asker {
         Message ask(MethodDescriptor<?, ?> method, Message request, Deadline deadline);
@@ -36,7 +36,7 @@ final class NodeUpgrade {
         this.node = node;
     }
 
-    /** @param request of one of the three verbs */
+    /** @param request of one of the three RPCs */
     Message answer(Message request, Deadline deadline) {
         return switch (request) {
             case GetControlUpgradeRequest get ->

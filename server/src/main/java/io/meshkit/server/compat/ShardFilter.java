@@ -15,7 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The filter of all verbs about shards; builds our requests from it. Immutable.
+ * The filter of all RPCs about shards; builds our requests from it. Immutable.
  *
  * @param statuses numbers of {@code meshkit.v1.ShardStatus}, the same as in the original's gRPC
  */

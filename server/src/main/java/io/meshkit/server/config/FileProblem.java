@@ -3,7 +3,7 @@ package io.meshkit.server.config;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 
-/** Says what is wrong with a file: the message of a missing or forbidden one is its name alone. */
+/** Says what is wrong with a file: the exception for a missing or inaccessible file contains only its name. */
 public final class FileProblem {
     private FileProblem() {}
 

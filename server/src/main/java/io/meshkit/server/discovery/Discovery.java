@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's {@link Catalog} up. It stays empty, and costs nothing, until there is a service record or somebody asks.
- * While the state is partly old and partly new, it keeps what it had. Thread: any number.
+ * Keeps a node's {@link Catalog} up to date. It stays empty, and costs nothing, until there is a service record or
+ * somebody asks. While the state is partly old and partly new, it keeps what it had. Thread: any number.
  */
 public final class Discovery implements ApplyListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
@@ -39,7 +39,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
         this.replica = replica;
     }
 
-    /** @param changed is told the services that may be different, by one thread at a time */
+    /** @param changed is notified of the services that may have changed, by one thread at a time */
     public Discovery start(Consumer<Set<String>> changed) {
         listener = changed;
         thread.start();

@@ -25,8 +25,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * The fault that is at work in this node. Each use looks at the node's monotonic clock, so its end needs no message and no
- * thread. Thread: any number.
+ * The fault that is active on this node. Each use checks the node's monotonic clock, so ending the fault needs no
+ * message and no thread. Thread: any number.
  */
 public final class Disturbance implements ServerInterceptor {
     /** Messages that have queued up behind a delayed one follow it at once, or the delays would add up. */

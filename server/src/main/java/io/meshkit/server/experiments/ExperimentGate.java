@@ -20,9 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Refuses an experiment that the quorum cannot bear now, also in a dry run. Its targets check again before they begin. */
+/**
+ * Refuses an experiment that the quorum cannot tolerate now, also in a dry run. Its targets check again before they
+ * begin.
+ */
 public record ExperimentGate(SteadyState steady) {
-    /** @param minters of the other verbs */
+    /** @param minters of the other RPCs */
     public Map<String, Minting.Minter> with(Map<String, Minting.Minter> minters) {
         Map<String, Minting.Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(StartExperimentRequest.getDefaultInstance()), (request, principal) -> {

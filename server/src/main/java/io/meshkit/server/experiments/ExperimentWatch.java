@@ -31,8 +31,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's part in the running experiment. A target begins its fault, and lifts it by its own judgement before it tells
- * anybody: the quorum may need it to agree on anything. Whoever leads records the end. Thread: its own.
+ * A node's part in the running experiment. A target begins its fault, and lifts it on its own before it reports that,
+ * because the quorum may need this node for a majority. The leader records the end. Thread: its own.
  */
 public final class ExperimentWatch implements ApplyListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ExperimentWatch.class);
@@ -170,10 +170,10 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
         }
 
         private void step() {
-            boolean hurts =
+            boolean affected =
                     plan.getNodesList().contains(replica.self().value()) && startedHere == experiment.getNumber();
-            if (aborted == null && !end.passed() && (hurts || replica.isLeader())) {
-                guard(hurts);
+            if (aborted == null && !end.passed() && (affected || replica.isLeader())) {
+                guard(affected);
             }
             if (aborted != null || !disturbance.isActive()) {
                 lift();
@@ -185,13 +185,13 @@ public final class ExperimentWatch implements ApplyListener, AutoCloseable {
             }
         }
 
-        private void guard(boolean hurts) {
-            boolean begins = hurts && !begun;
+        private void guard(boolean affected) {
+            boolean begins = affected && !begun;
             String problem = steady.radiusProblem(plan)
                     .or(() ->
                             Optional.ofNullable(steady.ask(plan.getNodesList()).problem()))
                     .orElse(null);
-            if (hurts && !disturbance.isEnabled()) {
+            if (affected && !disturbance.isEnabled()) {
                 aborted = "chaos.enabled is off on " + replica.self();
             } else if (problem == null) {
                 tolerated = null;

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which certificates the client ports show: the real ones, or for an experiment one that has ended. A node has no key of
- * the real CA, so clients may call that one untrusted rather than expired. Thread: any number.
+ * Decides which certificates the client ports present: the real ones, or for an experiment one that has expired. A node
+ * has no key of the real CA, so clients may call that one untrusted rather than expired. Thread: any number.
  */
 public final class ExpiredCertificate implements ExperimentWatch.Action {
     private final Consumer<ServerTls> ports;

@@ -19,14 +19,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What must hold before, during and after an experiment, by what the members say now. Thread: any number; blocks. */
+/**
+ * What must hold before, during and after an experiment, according to the members' current reports. Thread: any number;
+ * blocks.
+ */
 public record SteadyState(Replica replica, QuorumStatus own, Leadership.MemberCalls members) {
     private static final long ASK_MS = 2_000;
 
     /** @param problem null: all that were asked are ready, take part in experiments, and pass their steady probes */
     record Finding(@Nullable String problem, List<GetQuorumStatusResponse> statuses) {}
 
-    /** Why the plan would hurt too much, or nobody. */
+    /** Why the plan would affect too many nodes, or none. */
     Optional<String> radiusProblem(ExperimentPlan plan) {
         List<String> voters = voters().map(NodeId::value).toList();
         if (!voters.containsAll(plan.getNodesList())) {

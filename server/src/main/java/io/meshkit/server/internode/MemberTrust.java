@@ -38,7 +38,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
 
     /**
      * @param expected SPIFFE ids
-     * @param outgoing is told about the connections that this node opens
+     * @param outgoing is notified of the connections that this node opens
      */
     static MemberTrust of(
             X509Certificate[] authorities,

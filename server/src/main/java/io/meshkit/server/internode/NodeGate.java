@@ -38,7 +38,7 @@ final class NodeGate implements ServerInterceptor {
     /** The certificate of the calling node. */
     static final Context.Key<X509Certificate> CERTIFICATE = Context.key("meshkit-node-certificate");
 
-    /** Open to removed nodes, too: it tells them that they were removed. */
+    /** Open to removed nodes, too: it notifies them that they were removed. */
     private static final String MEMBERS = "meshkit.internal.v1.MemberNodeService/Members";
 
     private static final Set<String> OPEN = Set.of(

@@ -68,7 +68,7 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         complete(observer, Function.identity(), () -> {
             Deadline deadline = Deadline.ofCall(TIMEOUT_MS);
             if (Context.current().isCancelled() || deadline.passed()) {
-                // The sender has given up the call, and may have told its own caller so.
+                // The sender has given up the call, and may have reported that to its own caller.
                 throw notLeading("the call had ended before it was read");
             }
             if (!replica.isLeader() || replica.currentTerm() != request.getTerm()) {

@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connections that this node has opened to others, with the certificates shown on them. Answers on them count as
- * votes and acknowledgements, and do not pass {@link NodeGate}. So when a certificate is no longer valid, the TLS
- * connection itself is ended.
+ * The connections that this node has opened to others, with the certificates presented on them. Answers on them count
+ * as votes and acknowledgements, and do not pass {@link NodeGate}. So when a certificate is no longer valid, the TLS
+ * connection itself is closed.
  *
  * <p>Only the TLS engine is closed, because the connections belong to the library. From then on it passes no data, and
  * the next write closes the connection. Thread: any number.

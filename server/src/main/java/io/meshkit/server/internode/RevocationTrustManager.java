@@ -14,7 +14,7 @@ final class RevocationTrustManager extends X509ExtendedTrustManager {
     private final MemberRevocationCheck revocations;
     private final OutgoingConnections outgoing;
 
-    /** @param outgoing is told about the connections that this node opens */
+    /** @param outgoing is notified of the connections that this node opens */
     RevocationTrustManager(
             X509ExtendedTrustManager trust, MemberRevocationCheck revocations, OutgoingConnections outgoing) {
         this.trust = trust;

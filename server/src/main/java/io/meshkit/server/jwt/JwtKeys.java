@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The issuer's keys. They are fetched again at intervals, and sooner when a token names an unknown key, but then at
- * most every {@link #ASK_PAUSE_MS}, whoever sends such tokens.
+ * most every {@link #ASK_PAUSE_MS}, no matter who sends such tokens.
  *
  * <p>Nimbus parses the keys and verifies with them. Its caching key source is not used: that has its intervals fixed
  * when it is built, and these are settings that change while the node runs.

@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Answers the lease verbs on the leader. Elsewhere all methods throw NO_LEADER. Thread: any number; {@link #keepAlive}
+ * Answers the lease RPCs on the leader. Elsewhere all methods throw NO_LEADER. Thread: any number; {@link #keepAlive}
  * and {@link #list} block.
  */
 public final class LeaseAnswers {

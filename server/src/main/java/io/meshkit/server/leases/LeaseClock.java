@@ -6,7 +6,7 @@ import java.util.function.LongSupplier;
 /**
  * The time that counts for leases. It stands still while this node could not have served a keep-alive, because the
  * process was stopped or no majority confirmed its leadership. So no lease expires because the registry itself was
- * away.
+ * unavailable.
  *
  * <p>A stop is noticed only when it is over; {@link #now} then steps back by its length. Thread: any number.
  */

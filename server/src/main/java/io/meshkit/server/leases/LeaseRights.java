@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks calls about leases against their callers' bindings: whoever may use the verb on a peer may use it on the
+ * Checks calls about leases against their callers' bindings: a caller that may use the RPC on a peer may use it on the
  * peer's lease.
  *
  * <p>A lease that has ended belongs to nobody, and is reported as ended. Thread: any number; may block for a read

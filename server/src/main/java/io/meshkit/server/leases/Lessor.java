@@ -62,7 +62,7 @@ public final class Lessor implements ApplyListener {
 
     private final Set<Long> endedWhileLoading = new HashSet<>();
 
-    /** Tells which leases are another region's. */
+    /** Determines which leases belong to another region. */
     private RegionRow region = RegionRow.getDefaultInstance();
 
     /**

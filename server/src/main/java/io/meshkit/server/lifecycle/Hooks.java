@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All hooks of the process as one. A hook that fails does not keep the others from being told. */
+/** All hooks of the process as one. A hook that fails does not keep the others from being notified. */
 public final class Hooks implements ServerHook {
     private final List<ServerHook> all;
 

@@ -7,8 +7,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells the hook, from the end of the start on, that the node lives, and when it has become ready. It asks the node each
- * time: a node that is stuck is not said to live. Thread: its own.
+ * Notifies the hook, once startup has finished, that the node is alive, and when it has become ready. It asks the node
+ * each time: a node that is stuck is not reported as alive. Thread: its own.
  */
 public final class LivenessReporter implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LivenessReporter.class);
@@ -37,7 +37,7 @@ public final class LivenessReporter implements AutoCloseable {
         this.hook = hook;
     }
 
-    /** The node has started, for the first time or again: tells the sequence when it is ready. */
+    /** The node has started, for the first time or again: notifies the sequence when it is ready. */
     public void started(StartSequence start) {
         awaited.set(start);
         if (thread.getState() == Thread.State.NEW) {

@@ -1,8 +1,8 @@
 package io.meshkit.server.lifecycle;
 
 /**
- * Is told how this process fares, so that it can tell others: the service manager that runs it, for example. A new hook
- * adds its line to {@link io.meshkit.server.RegistryServer#hooks}.
+ * Receives this process's status, so that it can report it to others: the service manager that runs it, for example. A
+ * new hook adds its line to {@link io.meshkit.server.RegistryServer#hooks}.
  *
  * <p>The calls come one at a time and hold up the start or the stop, so they must be quick. What they throw is logged,
  * and changes nothing.

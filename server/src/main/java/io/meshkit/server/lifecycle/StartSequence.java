@@ -85,7 +85,7 @@ public final class StartSequence {
         return failure;
     }
 
-    /** Logs the times, shows them as metrics, and tells the hook that everything runs. */
+    /** Logs the times, shows them as metrics, and notifies the hook that everything runs. */
     public void complete(MetricRegistry metrics) {
         for (Timed step : steps) {
             metrics.register("meshkit_start_step_seconds{step=\"" + step.name() + "\"}", (Gauge<Number>)

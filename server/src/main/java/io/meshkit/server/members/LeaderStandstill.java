@@ -1,8 +1,9 @@
 package io.meshkit.server.members;
 
 /**
- * Tells a leader that lacks revisions from one that has not applied them yet. After a restart of all members it may replay
- * its log behind a follower for a minute; but it moves, and if it moves to another history, the hashes show that.
+ * Distinguishes a leader that lacks revisions from one that has not applied them yet. After a restart of all members it
+ * may replay its log behind a follower for a minute; but it makes progress, and if its history differs, the hashes show
+ * that.
  */
 final class LeaderStandstill {
     private static final int CHECKS_MAX = 4;

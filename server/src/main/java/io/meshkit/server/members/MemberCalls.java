@@ -28,7 +28,7 @@ public interface MemberCalls {
 
     CompletableFuture<ListQuorumMembersResponse> list(NodeId leader, long deadlineMs);
 
-    /** Tells the member about this node's starts, like {@link io.meshkit.raft.PeerRpc#greet}. */
+    /** Notifies the member of this node's starts, like {@link io.meshkit.raft.PeerRpc#greet}. */
     CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs);
 
     CompletableFuture<ReturnResponse> comeBack(NodeId leader, ReturnRequest request, long deadlineMs);

@@ -105,7 +105,7 @@ public final class MemberChanges {
 
     record Asked(String principal, MutationOptions options) {}
 
-    /** Begins a change, unless one is under way. */
+    /** Begins a change, unless one is in progress. */
     CompletableFuture<Void> start(String kind, NodeId node, @Nullable NodeId replaced, Runnable steps) {
         CompletableFuture<Void> over = new CompletableFuture<>();
         synchronized (this) {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberDirectory {
     private final ServerConfig config;
-    private final Map<NodeId, Member> told = new ConcurrentHashMap<>();
+    private final Map<NodeId, Member> reported = new ConcurrentHashMap<>();
     private volatile @Nullable Replica replica;
 
     public MemberDirectory(ServerConfig config) {
@@ -36,7 +36,7 @@ public final class MemberDirectory {
     public void learn(List<QuorumMember> members) {
         members.forEach(member -> {
             Member known = QuorumMembers.of(member);
-            told.put(known.id(), known);
+            reported.put(known.id(), known);
         });
     }
 
@@ -58,7 +58,7 @@ public final class MemberDirectory {
                 return Optional.of(member);
             }
         }
-        return Optional.ofNullable(told.get(id)).or(() -> configured(id));
+        return Optional.ofNullable(reported.get(id)).or(() -> configured(id));
     }
 
     private Optional<Member> configured(NodeId id) {
@@ -82,7 +82,7 @@ public final class MemberDirectory {
         Set<NodeId> ids = new LinkedHashSet<>();
         members().forEach(member -> ids.add(member.id()));
         config.members().forEach(member -> ids.add(new NodeId(member.node())));
-        ids.addAll(told.keySet());
+        ids.addAll(reported.keySet());
         ids.remove(new NodeId(config.node()));
         return ids;
     }

@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings back a member that has lost what it promised: its data directory is empty, an old copy, or lacks the log. It
- * asks the leader to take it out of the quorum, starts with an empty state, and asks to be taken back in. No operator
- * is needed. Thread: its own.
+ * Brings back a member that has lost its votes or acknowledged log entries: its data directory is empty, an old copy,
+ * or lacks the log. It asks the leader to take it out of the quorum, starts with an empty state, and asks to be taken
+ * back in. No operator is needed. Thread: its own.
  */
 public final class MemberReturn implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberReturn.class);

@@ -18,8 +18,8 @@ import java.util.concurrent.CompletableFuture;
 
 /**
  * The leader's part in the return of a member that has lost its data. The member is first taken out of the quorum, so
- * that nothing relies on what it had promised, and then taken in like a new one. It asks for each step until that is
- * done. Thread: any number; blocks.
+ * that nothing relies on its earlier votes and acknowledgements, and then taken in like a new one. It asks for each
+ * step until that is done. Thread: any number; blocks.
  */
 final class MemberReturns {
     private static final MutationOptions REASON = MutationOptions.newBuilder()

@@ -17,7 +17,7 @@ import io.meshkit.v1.RemoveQuorumMemberRequest;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
 import java.util.Map;
 
-/** The verbs about members, on any node; the leader answers them. Thread: any number; blocks. */
+/** The RPCs about members, on any node; the leader answers them. Thread: any number; blocks. */
 public final class MemberVerbs {
     private final Replica replica;
     private final MemberAnswers answers;

@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Asks the other members about this node: at the start, and whenever it knows no leader or is missing from the Raft
  * configuration.
  *
- * <p>Raft does not always tell a member that it was removed: if it was down at the time, its log does not show it. And
- * a former member whose data directory is empty must not join again under its id. Thread: its own.
+ * <p>Raft does not always notify a member that it was removed: if it was down at the time, its log does not show it.
+ * And a former member whose data directory is empty must not join again under its id. Thread: its own.
  */
 public final class MemberWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberWatch.class);

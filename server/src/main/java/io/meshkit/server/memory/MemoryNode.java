@@ -121,7 +121,7 @@ public final class MemoryNode implements AutoCloseable {
         }
     }
 
-    /** Goes back to an earlier state. Watchers are told to start anew. */
+    /** Goes back to an earlier state. Watchers have to start over. */
     public void reset(StoreView earlier) {
         replica.replace(now -> StateReset.to(earlier, now));
     }

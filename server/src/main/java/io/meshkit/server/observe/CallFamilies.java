@@ -7,7 +7,7 @@ import static io.meshkit.server.observe.MetricFamily.histogram;
 import io.meshkit.server.observe.MetricFamily.Type;
 import java.util.List;
 
-/** The metrics of calls: who calls, by which way, and what comes of it. */
+/** The metrics of calls: callers, transports and outcomes. */
 final class CallFamilies {
     private static final double DAY_SECONDS = 86_400;
 

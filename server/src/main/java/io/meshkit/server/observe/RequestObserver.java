@@ -28,7 +28,7 @@ import org.slf4j.event.Level;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Measures every call by verb, error code and transport, and logs it: at debug level, or as a warning if slow.
+ * Measures every call by RPC, error code and transport, and logs it: at debug level, or as a warning if slow.
  *
  * <p>Runs after the access check, so that the principal is known. Thread: any number.
  */

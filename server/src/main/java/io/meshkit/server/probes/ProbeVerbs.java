@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** The results of a node's probes, as verbs, metrics and lines of its log. Thread: any number. */
+/** The results of a node's probes, as RPCs, metrics and lines of its log. Thread: any number. */
 public record ProbeVerbs(ProbeScheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(ProbeVerbs.class);
 

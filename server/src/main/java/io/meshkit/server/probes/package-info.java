@@ -1,4 +1,4 @@
-/** The probes that a node runs on itself, and their verbs. */
+/** The probes that a node runs on itself, and their RPCs. */
 @NullMarked
 package io.meshkit.server.probes;
 

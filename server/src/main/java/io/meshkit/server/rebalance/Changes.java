@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes what has changed that can make shards move, for the rebalancer to look at. Most changes of shards and peers are
- * none: a shard's values, a peer's health. Thread: the apply thread, and the rebalancer's.
+ * Records the changes that can make shards move, for the rebalancer. Most changes of shards and peers cannot, for
+ * example those of a shard's values or a peer's health. Thread: the apply thread, and the rebalancer's.
  */
 final class Changes {
     private Set<String> namespaces = new TreeSet<>();

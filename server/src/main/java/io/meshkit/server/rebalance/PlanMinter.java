@@ -25,7 +25,7 @@ public final class PlanMinter {
         this.replica = replica;
     }
 
-    /** @param minters of the other verbs */
+    /** @param minters of the other RPCs */
     public static Map<String, Minting.Minter> with(Replica replica, Map<String, Minting.Minter> minters) {
         Map<String, Minting.Minter> all = new HashMap<>(minters);
         all.put(

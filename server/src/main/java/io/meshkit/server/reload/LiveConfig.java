@@ -102,7 +102,7 @@ public final class LiveConfig implements Supplier<ServerConfig> {
                 last);
     }
 
-    /** The node has closed; its parts are no longer told. */
+    /** The node has closed; its parts are no longer notified. */
     public void forgetParts() {
         parts.clear();
     }

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.List;
 
 /**
- * One look at changed files, and what came of it.
+ * One reload of changed files, and its result.
  *
  * @param id       1, 2, … since the process started
  * @param by       who asked for it: {@code file change} or a principal

@@ -15,7 +15,10 @@ import io.meshkit.v1.SettingsReload;
 import java.util.List;
 import java.util.Map;
 
-/** Shows operators which changes of its settings this node has taken, and has it look at once. Thread: any number. */
+/**
+ * Shows operators which changes of its settings this node has applied, and triggers an immediate reload. Thread: any
+ * number.
+ */
 public final class ReloadVerbs {
     private final String node;
     private final Reloader reloader;

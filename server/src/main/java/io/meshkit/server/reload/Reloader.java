@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts changes of the configuration's files to use while the node runs. Settings that cannot change then wait for a
- * restart; the others are applied together, or not at all.
+ * Applies changes of the configuration files while the node runs. Settings that cannot change then wait for a restart;
+ * the others are applied together, or not at all.
  *
  * <p>It compares contents, as is done for certificates, so files may be rewritten, renamed into place or reached through
  * a swapped link. A change counts when two looks in a row find it. Thread: any number; looks on its own.

@@ -88,7 +88,7 @@ final class Backfill implements AutoCloseable {
         }
     }
 
-    /** Proposes the differences, and tells how many records each part has changed. */
+    /** Proposes the differences, and reports how many records each part has changed. */
     void apply(LeaderLog log, IntConsumer progress) throws InterruptedException, IOException {
         ProposalWindow window = new ProposalWindow(log);
         // From here on nothing else changes the records, and this node has applied all that did.

@@ -20,7 +20,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * As whom this node calls other regions.
+ * The identity with which this node calls other regions.
  *
  * @param files null if the node is not set up for it
  * @param principal the certificate's SPIFFE id, or empty

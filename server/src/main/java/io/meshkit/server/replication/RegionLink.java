@@ -106,8 +106,8 @@ final class RegionLink implements AutoCloseable {
         return !current.passed();
     }
 
-    /** The region has called. If this node cannot call it, that still tells how much a forced promotion would lose. */
-    void told(RegionState state) {
+    /** The region has called. If this node cannot call it, that still shows how much a forced promotion would lose. */
+    void onReported(RegionState state) {
         Answer last = answer;
         if (!last.status().getReachable()
                 && state.getPosition().getSequence()

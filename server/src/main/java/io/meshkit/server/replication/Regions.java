@@ -116,7 +116,7 @@ public final class Regions implements ApplyListener {
         requireCurrent();
         if (!known.getRegion().isEmpty()) {
             try (StoreSnapshot view = replica.snapshot()) {
-                // The store shows a new role before the lessor, and then this listener, are told of it.
+                // The store shows a new role before the lessor, and then this listener, are notified of it.
                 if (RegionStates.row(view).getRole() != known.getRole()) {
                     throw findingOut();
                 }
@@ -225,7 +225,7 @@ public final class Regions implements ApplyListener {
         return identity;
     }
 
-    /** After a start the store may lack the newest entries, which tell whether this is a primary. */
+    /** After a start the store may lack the newest entries, which show whether this is a primary. */
     void catchUp(Runnable barrier) {
         if (!caughtUp) {
             barrier.run();

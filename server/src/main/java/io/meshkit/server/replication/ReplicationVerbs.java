@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 
-/** The verbs of replication that a node answers itself. Thread: any number; blocks. */
+/** The RPCs of replication that a node answers itself. Thread: any number; blocks. */
 public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier, DiskGate disk) {
 
     /** The handlers, by the full name of the request message. */
@@ -48,7 +48,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                         (request, principal, deadline) -> verify((VerifyReplicationRequest) request, deadline));
     }
 
-    /** The minters of the other verbs, and the one that adds to a promotion what its preflight needs. */
+    /** The minters of the other RPCs, and the one that adds to a promotion what its preflight needs. */
     public Map<String, Minting.Minter> with(Map<String, Minting.Minter> minters) {
         Map<String, Minting.Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(PromoteRegionRequest.getDefaultInstance()), (request, principal) -> {
@@ -84,7 +84,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                         && principal.method().equals(AccessResolver.MTLS_METHOD))
                 .isPresent()) {
             regions.heard(caller.getReplication());
-            regions.link(caller.getRegion()).ifPresent(link -> link.told(caller));
+            regions.link(caller.getRegion()).ifPresent(link -> link.onReported(caller));
         }
         barrier.confirm(deadline);
         try (StoreSnapshot view = replica.snapshot()) {

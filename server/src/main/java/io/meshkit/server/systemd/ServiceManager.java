@@ -8,8 +8,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells systemd, or whoever has started this process with {@code NOTIFY_SOCKET}, when the node serves clients and when it
- * stops. Without that variable it does nothing.
+ * Notifies systemd, or whatever started this process with {@code NOTIFY_SOCKET}, when the node serves clients and when
+ * it stops. Without that variable it does nothing.
  *
  * <p>With {@code WATCHDOG_USEC}, systemd ends the process and starts it again if it hears nothing for so long. It hears
  * something only while the node lives. Whether there is a majority does not matter: a restart would not bring one. Thread:

@@ -10,7 +10,7 @@ import io.meshkit.v1.LogEntry;
 import java.util.List;
 import java.util.Optional;
 
-/** The state's functions with their results unchanged; tells {@link LogSpans} when an apply begins. */
+/** The state's functions with their results unchanged; notifies {@link LogSpans} when an apply begins. */
 record TracedState(StateFunction state, LogSpans log) implements StateFunction {
     @Override
     public Applied apply(StoreView view, LogEntry entry, LogPosition position) {

@@ -22,10 +22,10 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a caller may use a verb. Decided as for a real call, because bindings apply to a single record differently
+ * Whether a caller may use an RPC. Decided as for a real call, because bindings apply to a single record differently
  * than to a list.
  *
- * @param verb the verb in question
+ * @param verb the RPC in question
  * @param on   what it is to be used on
  */
 record AccessReview(Verb verb, CanIRequest on) {
@@ -125,7 +125,7 @@ record AccessReview(Verb verb, CanIRequest on) {
                 : refusal;
     }
 
-    /** The record's own namespace, if its name tells it; empty if its kind has none, whatever the question says. */
+    /** The record's own namespace, if its name contains it; empty if its kind has none, whatever the question says. */
     private String namespace(RecordKind<?> kind) {
         String named = kind.namespace(on.getName());
         return !named.isEmpty() || !kind.hasNamespace() ? named : on.getNamespace();

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The verbs that answer about the caller's own rights. Thread: any number; blocks the caller. */
+/** The RPCs that answer about the caller's own rights. Thread: any number; blocks the caller. */
 public final class AccessVerbs {
     /** The method of a caller that somebody else asks about. */
     private static final String ASKED = "asked";

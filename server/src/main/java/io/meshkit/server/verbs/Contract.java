@@ -13,7 +13,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What clients may call, and the rule of each verb. */
+/** What clients may call, and the rule of each RPC. */
 public final class Contract {
     private Contract() {}
 
@@ -31,7 +31,7 @@ public final class Contract {
         return Stream.concat(SERVICES.stream(), COMPATIBLE.stream()).toList();
     }
 
-    /** The rule of each verb, by full method name. */
+    /** The rule of each RPC, by full method name. */
     public static Map<String, VerbRule> rules() {
         return all().stream()
                 .flatMap(service -> service.getMethods().stream())
@@ -47,7 +47,7 @@ public final class Contract {
     }
 
     /**
-     * Every verb of {@link #SERVICES}, in the order of the protos.
+     * Every RPC of {@link #SERVICES}, in the order of the protos.
      *
      * @throws IllegalStateException if one has no rule
      */

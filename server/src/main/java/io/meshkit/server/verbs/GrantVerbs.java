@@ -24,10 +24,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Refuses grants and roles that would have no effect, because of their verbs or of what they are narrowed to, and
+ * Refuses grants and roles that would have no effect, because of their RPCs or of what they are narrowed to, and
  * secrets given in place of names.
  *
- * <p>Checked here and not when the command is applied: other versions have other verbs, and a secret must not get into
+ * <p>Checked here and not when the command is applied: other versions have other RPCs, and a secret must not get into
  * the log.
  */
 final class GrantVerbs {
@@ -42,7 +42,7 @@ final class GrantVerbs {
 
     private GrantVerbs() {}
 
-    /** @param minters of the other verbs */
+    /** @param minters of the other RPCs */
     static Map<String, Minter> with(Map<String, Minter> minters) {
         Map<String, Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(GrantAccessRequest.getDefaultInstance()), GrantVerbs::grant);
@@ -98,7 +98,7 @@ final class GrantVerbs {
         }
     }
 
-    /** At least one of the verbs must be within the scope; others, of a wider scope, do no harm. */
+    /** At least one of the RPCs must be within the scope; others, of a wider scope, do no harm. */
     private static void requireScope(String field, List<String> verbs, Scope scope) {
         if (!verbs.isEmpty() && verbs.stream().noneMatch(verb -> VerbRule.includes(scope, scope(verb)))) {
             String first = verbs.getFirst();
@@ -117,7 +117,7 @@ final class GrantVerbs {
         return known(verb).scope();
     }
 
-    /** Requires that the binding is narrowed by something that the records of at least one of its verbs have. */
+    /** Requires that the binding is narrowed by something that the records of at least one of its RPCs have. */
     private static void requireUse(Binding binding) {
         List<String> verbs = binding.getVerbsList();
         Scope builtIn = VerbRule.scope(binding.getRole());

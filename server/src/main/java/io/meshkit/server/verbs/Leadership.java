@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands over the leadership on request, on any node. Thread: any number. */
+/** Transfers Raft leadership on request, on any node. Thread: any number. */
 public final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
     private static final long STATUS_TIMEOUT_MS = 1_000;

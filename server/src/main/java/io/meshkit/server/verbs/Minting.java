@@ -19,14 +19,14 @@ public final class Minting {
     private final SecureRandom random;
     private final Map<String, Minter> more;
 
-    /** Does the same for one verb. */
+    /** Does the same for one RPC. */
     @FunctionalInterface
     public interface Minter {
         /** @throws RegistryException if the request must not go into the log */
         Minted mint(Message request, Principal principal);
     }
 
-    /** @param more the minters of other verbs, by the full name of the request message */
+    /** @param more the minters of other RPCs, by the full name of the request message */
     public Minting(SecureRandom random, Map<String, Minter> more) {
         this.random = random;
         this.more = Map.copyOf(GrantVerbs.with(more));

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The verbs of kind NODE: answered by the node that receives the call, never replicated. A new one adds a line to
+ * The RPCs of kind NODE: answered by the node that receives the call, never replicated. A new one adds a line to
  * {@link #handlers}.
  */
 public final class NodeVerbs {
@@ -36,7 +36,7 @@ public final class NodeVerbs {
     private final InstantSource clock;
     private final Map<String, Handler> handlers;
 
-    /** Answers one verb. */
+    /** Answers one RPC. */
     @FunctionalInterface
     public interface Handler {
         Message handle(Message request, Principal principal, Deadline deadline);
@@ -76,7 +76,7 @@ public final class NodeVerbs {
         return request.getDescriptorForType().getFullName();
     }
 
-    /** Whether the verb with this request message has a handler. */
+    /** Whether the RPC with this request message has a handler. */
     boolean knows(Message request) {
         return handlers.containsKey(name(request));
     }
@@ -87,7 +87,7 @@ public final class NodeVerbs {
                 .handle(request, principal, deadline);
     }
 
-    /** The remaining time of leases, by the verb ListLeases. */
+    /** The remaining time of leases, by the RPC ListLeases. */
     public ListLeasesResponse leases(ListLeasesRequest request, Deadline deadline) {
         return (ListLeasesResponse) handle(request, Principal.current(), deadline);
     }

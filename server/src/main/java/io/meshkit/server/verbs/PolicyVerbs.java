@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 public final class PolicyVerbs {
     private PolicyVerbs() {}
 
-    /** @param minters of the other verbs */
+    /** @param minters of the other RPCs */
     public static Map<String, Minter> with(Map<String, Minter> minters) {
         Map<String, Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(PutActionPolicyRequest.getDefaultInstance()), PolicyVerbs::checked);

@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that the messages of every read verb have: looked up once per verb, used on every call.
+ * The fields that the messages of every read RPC have: looked up once per RPC, used on every call.
  *
  * @param options  {@code read} of the request
  * @param readInfo {@code read_info} of the response

@@ -58,7 +58,7 @@ public final class Reads {
     }
 
     /**
-     * Answers the current caller like the READ verb with this request and response.
+     * Answers the current caller like the READ RPC with this request and response.
      *
      * @param response the empty response
      * @throws RegistryException if the call is refused, or the level was not reached
@@ -86,7 +86,7 @@ public final class Reads {
         }
     }
 
-    /** The rule of the verb with this request. */
+    /** The rule of the RPC with this request. */
     private static VerbRule rule(Message request) {
         return Objects.requireNonNull(RULES.get(request.getDescriptorForType().getFullName()));
     }

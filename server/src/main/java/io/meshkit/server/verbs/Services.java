@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Binds every verb of the contract by its kind. Nothing here is specific to one verb.
+ * Binds every RPC of the contract by its kind. Nothing here is specific to one RPC.
  *
  * <p>Thread: the transport's executor gives each call a virtual thread, which may block.
  */
@@ -40,7 +40,7 @@ public final class Services {
     private final LongSupplier requestTimeoutMs;
 
     /**
-     * @param watches          binds a service with watch verbs only
+     * @param watches          binds a service with watch RPCs only
      * @param requestTimeoutMs the deadline of calls that name none, and the limit for all others
      */
     public Services(
@@ -57,7 +57,7 @@ public final class Services {
     }
 
     /**
-     * @throws IllegalStateException if a verb has no rule or no handler
+     * @throws IllegalStateException if an RPC has no rule or no handler
      */
     public List<ServerServiceDefinition> bind() {
         return Contract.SERVICES.stream()
@@ -79,13 +79,13 @@ public final class Services {
         return unary(verb, handler(verb));
     }
 
-    /** Serves a verb with a single response by the handler; also for contracts other than ours. */
+    /** Serves an RPC with a single response by the handler; also for contracts other than ours. */
     public ServerCallHandler<Message, Message> unary(Verb verb, Handler handler) {
         return ServerCalls.asyncUnaryCall(
                 (request, observer) -> answer(verb, handler, request, (StreamObserver<Message>) observer));
     }
 
-    /** Answers the current caller like this verb of ours; for contracts other than ours. */
+    /** Answers the current caller like this RPC of ours; for contracts other than ours. */
     public Message answer(MethodDescriptor<?, ?> method, Message request, Deadline deadline) {
         return WireForm.whole(handler(Verb.of(method)).handle(request, Principal.current(), deadline));
     }

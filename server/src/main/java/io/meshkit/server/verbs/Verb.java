@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * One rpc of the contract with its rule.
+ * One RPC of the contract with its rule.
  *
  * @param method            as gRPC knows it
  * @param rule              scope and kind, both given
@@ -27,7 +27,7 @@ import java.util.Optional;
  */
 public record Verb(MethodDescriptor<Message, Message> method, VerbRule rule, Message responsePrototype) {
 
-    /** Verbs about an approval. The records that count are those of the approved mutation. */
+    /** RPCs about an approval. The records that count are those of the approved mutation. */
     private static final List<String> DECISIONS = List.of("ApproveMutation", "RejectMutation");
 
     /**
@@ -72,7 +72,7 @@ public record Verb(MethodDescriptor<Message, Message> method, VerbRule rule, Mes
     }
 
     /**
-     * The kind of the single record that the verb is about; a lease counts as its peer. Empty: the verb is about
+     * The kind of the single record that the RPC is about; a lease counts as its peer. Empty: the RPC is about
      * several records, or none.
      */
     Optional<RecordKind<?>> recordKind() {
@@ -94,7 +94,7 @@ public record Verb(MethodDescriptor<Message, Message> method, VerbRule rule, Mes
         return responsePrototype.getDescriptorForType().getFullName();
     }
 
-    /** What the verb requires of its caller. */
+    /** What the RPC requires of its caller. */
     public io.meshkit.domain.access.VerbRule access() {
         return new io.meshkit.domain.access.VerbRule(name(), scope(), kind(), rule.getSelf());
     }

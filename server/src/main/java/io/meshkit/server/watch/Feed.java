@@ -58,7 +58,7 @@ final class Feed {
         while (order.size() > revisionsMax || (bytes > most && order.size() > 1)) {
             dropOldest();
         }
-        // Before the newest revision moves on: whoever sees the revision must also see its topics.
+        // Before the newest revision moves on: a thread that sees the revision must also see its topics.
         touched.touch(item);
         newest = item.revision();
     }

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves verbs of kind WATCH, for any service that has no others. Nothing here is specific to one verb. */
+/** Serves RPCs of kind WATCH, for any service that has no others. Nothing here is specific to one RPC. */
 public final class WatchVerbs {
     private static final Logger LOG = LoggerFactory.getLogger(WatchVerbs.class);
 
@@ -56,7 +56,7 @@ public final class WatchVerbs {
         this.startTimeoutMs = startTimeoutMs;
     }
 
-    /** Binds a service that has only watch verbs. */
+    /** Binds a service that has only watch RPCs. */
     public ServerServiceDefinition bind(ServiceDescriptor service) {
         ServiceDescriptor.Builder encoded =
                 ServiceDescriptor.newBuilder(service.getName()).setSchemaDescriptor(service.getSchemaDescriptor());
@@ -84,7 +84,7 @@ public final class WatchVerbs {
         builder.addMethod((MethodDescriptor<Message, EncodedMessage>) method, handler);
     }
 
-    /** Serves a call with the request of any verb of kind WATCH. */
+    /** Serves a call with the request of any RPC of kind WATCH. */
     public ServerCall.Listener<Message> start(ServerCall<Message, EncodedMessage> call) {
         VerbRule rule = ruleOf(call.getMethodDescriptor());
         call.request(2);

@@ -6,7 +6,7 @@
  * does not read costs only a few bytes and delays nobody. Invariant: a watcher receives ascending revisions without a
  * gap, and one message per revision.
  *
- * <p>Called by the wiring; the apply thread tells the hub about new entries.
+ * <p>Called by the wiring; the apply thread notifies the hub of new entries.
  */
 @NullMarked
 package io.meshkit.server.watch;

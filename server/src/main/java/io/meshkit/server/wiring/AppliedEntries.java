@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Tells the parts of a node about applied entries. The replica needs this listener from its start on; a part that needs
+ * Notifies the parts of a node of applied entries. The replica needs this listener from its start on; a part that needs
  * the replica joins when it has been made, and reads from the state what was applied before.
  */
 public final class AppliedEntries implements ApplyListener {
     private final List<ApplyListener> parts;
 
-    /** @param first are told of all entries that the replica applies */
+    /** @param first are notified of all entries that the replica applies */
     public AppliedEntries(ApplyListener... first) {
         this.parts = new CopyOnWriteArrayList<>(first);
     }

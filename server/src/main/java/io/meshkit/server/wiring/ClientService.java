@@ -75,7 +75,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves clients over any kind of replica: the verbs of the contract, the access check, and the ports. */
+/** Serves clients over any kind of replica: the RPCs of the contract, the access check, and the ports. */
 public final class ClientService {
     private static final Logger LOG = LoggerFactory.getLogger(ClientService.class);
 

@@ -20,7 +20,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of credential that callers may show.
+ * The kinds of credential that callers may present.
  *
  * @param jwtKeys of the issuer, if there is one
  */

@@ -9,7 +9,7 @@ import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.xds.XdsService;
 import java.io.IOException;
 
-/** The parts of a node that give out services. */
+/** The parts of a node that serve service discovery. */
 record DiscoveryParts(XdsService xds, ServiceStatuses statuses) {
     /**
      * Closing the node stops them, except for {@link #xds}: its streams must end before the client ports close.

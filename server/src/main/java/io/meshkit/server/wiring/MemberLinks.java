@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How a member reaches the others: their addresses, whether their certificates still hold, and connections. The replica
- * needs all this to start; {@link #follow} then lets its state decide about addresses and certificates.
+ * How a member reaches the others: their addresses, whether their certificates are still valid, and connections. The
+ * replica needs all this to start; {@link #follow} then lets its state decide about addresses and certificates.
  */
 public record MemberLinks(
         MemberRevocationCheck standing,

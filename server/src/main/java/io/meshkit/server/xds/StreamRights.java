@@ -9,7 +9,7 @@ import io.meshkit.v1.Service;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** Holds a stream to its caller's rights for as long as it lasts. Thread: one at a time. */
+/** Enforces the caller's rights for as long as a stream lasts. Thread: one at a time. */
 final class StreamRights {
     /** For what ends by time: certificates and bindings. */
     private static final long REVIEW_NANOS = TimeUnit.SECONDS.toNanos(5);

@@ -63,7 +63,7 @@ public final class XdsService implements AutoCloseable {
     private final XdsMetrics metrics;
     private final Set<XdsStream> streams = ConcurrentHashMap.newKeySet();
 
-    /** Replaced as a whole, so that no stream sees a route before it is told of its cluster. */
+    /** Replaced as a whole, so that no stream sees a route before it is notified of its cluster. */
     private volatile SortedMap<String, ServiceResources> resources = new TreeMap<>();
 
     private volatile boolean closed;
@@ -128,7 +128,7 @@ public final class XdsService implements AutoCloseable {
         return stream;
     }
 
-    /** Tells the streams of services that may be different in the catalog. Thread: one at a time. */
+    /** Notifies the streams of services that may be different in the catalog. Thread: one at a time. */
     public void changed(Set<String> services) {
         if (services.isEmpty()) {
             return;
@@ -156,7 +156,10 @@ public final class XdsService implements AutoCloseable {
         return !streams.isEmpty();
     }
 
-    /** Ends the streams whose rights have ended, and all if this node may be out of date: their clients then try another. */
+    /**
+     * Ends the streams whose permissions have expired or been revoked, and all if this node may be out of date: their
+     * clients then try another.
+     */
     public void review() {
         if (freshness.isWithin(limits.staleMsMax())) {
             streams.forEach(XdsStream::serve);

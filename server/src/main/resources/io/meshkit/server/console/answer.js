@@ -1,4 +1,4 @@
-// What no watch tells.
+// Data that no watch reports.
 
 import {get} from './api.js';
 import {redraw} from './shell.js';

@@ -1,4 +1,4 @@
-// Calls of the REST API, with the credential of whoever looks at the page.
+// Calls of the REST API, with the credential of the page's viewer.
 
 /** Where the node's paths begin: a proxy may serve the page below a path of its own. */
 const BASE = new URL('..', import.meta.url);
@@ -64,7 +64,7 @@ export function query(parameters) {
 const rights = new Map();
 
 /**
- * Whether the caller may use the verb on such a record: true, false, or undefined until the registry has said so.
+ * Whether the caller may use the RPC on such a record: true, false, or undefined until the registry has said so.
  *
  * @param on name, clusterId, namespace, labels
  * @param answered called once it is known

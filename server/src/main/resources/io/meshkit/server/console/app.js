@@ -43,10 +43,10 @@ async function enter() {
   redraw();
 }
 
-/** The registry has moved: the open view asks again for what no watch tells. */
+/** The registry has moved: the open view asks again for what no watch reports. */
 function moved() {
   if (live.problem?.status === 401) {
-    // The credential has ended.
+    // The credential is no longer valid.
     enter();
     return;
   }

@@ -93,7 +93,7 @@ const warnings = ({own, regions, drift}) => [
 ].filter(Boolean).map(each => html`<p class="problem long">${each}</p>`);
 
 const failover = it => html`
-  <section><h2>${isRunning(it) ? 'Failover under way' : 'Last failover'}</h2>
+  <section><h2>${isRunning(it) ? 'Failover in progress' : 'Last failover'}</h2>
     <dl>
       <dt>Way</dt><dd>${it.from} to ${it.to}, ${it.forced ? 'forced' : 'planned'}</dd>
       <dt>State</dt><dd><span role="status" class=${it.step === 'done' ? '' : 'bad'}>${STEPS[it.step](it)}</span></dd>

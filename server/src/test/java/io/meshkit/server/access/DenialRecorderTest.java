@@ -76,7 +76,7 @@ class DenialRecorderTest {
     }
 
     @Test
-    void flush_answerLost_tellsNothingTwice() {
+    void flush_answerLost_reportsNothingTwice() {
         appliesBeforeItFails = true;
         failures.add(RegistryException.of(ErrorCode.LEADERSHIP_LOST, "lost", ""));
         deny(ErrorCode.FORBIDDEN, "bob", "CordonPeer");
@@ -149,12 +149,12 @@ class DenialRecorderTest {
         recorder.flush(1_000);
         recorder.flush(1_000);
 
-        List<DeniedAttempt> told = journal().stream()
+        List<DeniedAttempt> reported = journal().stream()
                 .flatMap(entry -> entry.getDeniedList().stream())
                 .toList();
         assertThat(journal()).hasSize(3);
-        assertThat(told.stream().mapToLong(DeniedAttempt::getCount).sum()).isEqualTo(attempts);
-        assertThat(told.stream()
+        assertThat(reported.stream().mapToLong(DeniedAttempt::getCount).sum()).isEqualTo(attempts);
+        assertThat(reported.stream()
                         .filter(row -> row.getActor().isEmpty())
                         .mapToLong(DeniedAttempt::getCount)
                         .sum())

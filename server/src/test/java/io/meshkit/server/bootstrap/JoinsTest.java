@@ -143,7 +143,7 @@ class JoinsTest {
     }
 
     @Test
-    void join_ofWhoeverHasTheKey_isDecidedWithoutItsCertificateRequest() throws Exception {
+    void join_ofACallerWithTheKey_isDecidedWithoutItsCertificateRequest() throws Exception {
         JoinRequest minted = (JoinRequest) mint(asking(QUORUM, "j-1").build()).request();
 
         assertThat(minted.getSpiffeId()).isEqualTo(GW1);
@@ -285,7 +285,7 @@ class JoinsTest {
     }
 
     @Test
-    void renewal_ofWhoeverHasBothKeys_isDecidedAndSigned() throws Exception {
+    void renewal_ofACallerWithBothKeys_isDecidedAndSigned() throws Exception {
         Minted minted = renew(renewing(QUORUM, "4a").build(), "mtls");
 
         RenewCertificateRequest request = (RenewCertificateRequest) minted.request();

@@ -141,14 +141,14 @@ class ControlFormsTest {
 
     @Test
     void grpc_numbersOfFieldsAndStates_areTheOriginals() throws Exception {
-        ShardDiffNotification told = GrpcForms.diff(diff());
+        ShardDiffNotification reported = GrpcForms.diff(diff());
 
-        assertThat(told.getCurrent().getStatus()).isEqualTo(ShardStatus.SHARD_STATUS_ACTIVE);
-        assertThat(told.getHistory().getPreviousOwnerNodeId()).isEqualTo("n1");
+        assertThat(reported.getCurrent().getStatus()).isEqualTo(ShardStatus.SHARD_STATUS_ACTIVE);
+        assertThat(reported.getHistory().getPreviousOwnerNodeId()).isEqualTo("n1");
         assertThat(ShardDiffNotification.getDescriptor().getFields())
                 .extracting(field -> field.getName() + " " + field.getNumber())
                 .containsExactly("position 1", "current 2", "previous 3", "history 4");
-        assertThat(told.getCurrent().getDescriptorForType().getFields())
+        assertThat(reported.getCurrent().getDescriptorForType().getFields())
                 .extracting(field -> field.getName() + " " + field.getNumber())
                 .containsExactly(
                         "namespace 1",

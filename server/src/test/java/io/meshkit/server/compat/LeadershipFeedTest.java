@@ -15,7 +15,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 class LeadershipFeedTest {
-    private static List<String> told(WatchResponse message) {
+    private static List<String> sent(WatchResponse message) {
         return new LeadershipFeed(new ScopeFilter(""))
                 .of(message).stream().map(LeadershipFeedTest::text).toList();
     }
@@ -26,32 +26,32 @@ class LeadershipFeedTest {
     }
 
     @Test
-    void initialState_tellsOnlyScopesThatAreLed() {
-        assertThat(told(state(record(led("a", "n1", 7)), record(led("b", "", 8)))))
+    void initialState_reportsOnlyScopesThatAreLed() {
+        assertThat(sent(state(record(led("a", "n1", 7)), record(led("b", "", 8)))))
                 .containsExactly("SNAPSHOT a n1 7");
     }
 
     @Test
     void election_isANewFencingToken() {
-        assertThat(told(change(9, "Campaign", put(record(led("a", "", 7)), record(led("a", "n1", 8))))))
+        assertThat(sent(change(9, "Campaign", put(record(led("a", "", 7)), record(led("a", "n1", 8))))))
                 .containsExactly("ELECTED a n1 8");
-        assertThat(told(change(9, "Campaign", put(null, record(led("a", "n1", 1))))))
+        assertThat(sent(change(9, "Campaign", put(null, record(led("a", "n1", 1))))))
                 .containsExactly("ELECTED a n1 1");
-        assertThat(told(change(9, "Campaign", put(record(led("a", "n1", 8)), record(led("a", "n1", 8))))))
+        assertThat(sent(change(9, "Campaign", put(record(led("a", "n1", 8)), record(led("a", "n1", 8))))))
                 .as("a candidate queues up")
                 .isEmpty();
     }
 
     @Test
     void end_saysHow_andWhoIsNext() {
-        assertThat(told(change(9, "Resign", put(record(led("a", "n1", 7)), record(led("a", "n2", 8))))))
+        assertThat(sent(change(9, "Resign", put(record(led("a", "n1", 7)), record(led("a", "n2", 8))))))
                 .containsExactly("STEPPED_DOWN a n1 7", "ELECTED a n2 8");
-        assertThat(told(change(9, "SettleLeases", put(record(led("a", "n1", 7)), record(led("a", "", 7))))))
+        assertThat(sent(change(9, "SettleLeases", put(record(led("a", "n1", 7)), record(led("a", "", 7))))))
                 .containsExactly("EXPIRED a n1 7");
-        assertThat(told(change(9, "Campaign", put(record(led("a", "n1", 7)), record(led("a", "n1", 8))))))
+        assertThat(sent(change(9, "Campaign", put(record(led("a", "n1", 7)), record(led("a", "n1", 8))))))
                 .as("a new process under the same id")
                 .containsExactly("LOST a n1 7", "ELECTED a n1 8");
-        assertThat(told(change(9, "DeleteLeadership", delete(record(led("a", "", 7))))))
+        assertThat(sent(change(9, "DeleteLeadership", delete(record(led("a", "", 7))))))
                 .isEmpty();
     }
 

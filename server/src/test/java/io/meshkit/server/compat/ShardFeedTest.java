@@ -20,26 +20,26 @@ class ShardFeedTest {
     private final ShardFeed feed = new ShardFeed();
 
     @Test
-    void initialState_isToldByPositionsThatDoNotClaimIt_untilItIsComplete() {
-        List<ShardDiff> told = new ArrayList<>();
-        told.addAll(feed.of(state(record(shard("a", "n1", 1)), record(shard("b", "n1", 1)))));
-        told.addAll(feed.of(state(record(shard("c", "n1", 1)))));
-        assertThat(told).extracting(ShardDiff::getPosition).containsExactly(0L, 0L);
+    void initialState_isSentWithPositionsThatDoNotClaimIt_untilItIsComplete() {
+        List<ShardDiff> sent = new ArrayList<>();
+        sent.addAll(feed.of(state(record(shard("a", "n1", 1)), record(shard("b", "n1", 1)))));
+        sent.addAll(feed.of(state(record(shard("c", "n1", 1)))));
+        assertThat(sent).extracting(ShardDiff::getPosition).containsExactly(0L, 0L);
 
-        told.addAll(feed.of(synced(42)));
+        sent.addAll(feed.of(synced(42)));
 
-        assertThat(told).extracting(ShardDiff::getPosition).containsExactly(0L, 0L, 42L);
-        assertThat(told).extracting(diff -> diff.getCurrent().getShardId()).containsExactly("a", "b", "c");
-        assertThat(told).noneMatch(ShardDiff::hasHistory);
+        assertThat(sent).extracting(ShardDiff::getPosition).containsExactly(0L, 0L, 42L);
+        assertThat(sent).extracting(diff -> diff.getCurrent().getShardId()).containsExactly("a", "b", "c");
+        assertThat(sent).noneMatch(ShardDiff::hasHistory);
     }
 
     @Test
-    void synced_withoutAnyShard_tellsNothing() {
+    void synced_withoutAnyShard_reportsNothing() {
         assertThat(feed.of(synced(42))).isEmpty();
     }
 
     @Test
-    void bookmark_tellsNothing() {
+    void bookmark_reportsNothing() {
         assertThat(feed.of(WatchResponse.newBuilder()
                         .setRevision(9)
                         .setBookmark(WatchBookmark.getDefaultInstance())
@@ -49,11 +49,11 @@ class ShardFeedTest {
 
     @Test
     void change_saysWhoWhyAndWhoOwnedItBefore() {
-        List<ShardDiff> told =
+        List<ShardDiff> sent =
                 feed.of(change(43, "AssignShard", put(record(shard("a", "n1", 1)), record(shard("a", "n2", 2)))));
 
-        assertThat(told).hasSize(1);
-        ShardDiff diff = told.getFirst();
+        assertThat(sent).hasSize(1);
+        ShardDiff diff = sent.getFirst();
         assertThat(diff.getPosition()).isEqualTo(43);
         assertThat(diff.getPrevious().getOwnerNodeId()).isEqualTo("n1");
         assertThat(diff.getCurrent().getOwnerNodeId()).isEqualTo("n2");
@@ -64,16 +64,16 @@ class ShardFeedTest {
 
     @Test
     void transaction_onlyItsLastDiffClaimsTheRevision() {
-        List<ShardDiff> told = feed.of(change(
+        List<ShardDiff> sent = feed.of(change(
                 43,
                 "Transact",
                 put(null, record(shard("a", "n1", 1))),
                 delete(record(shard("b", "n1", 1))),
                 put(null, record(shard("c", "n1", 1)))));
 
-        assertThat(told).extracting(ShardDiff::getPosition).containsExactly(42L, 42L, 43L);
-        assertThat(told.get(1).hasCurrent()).isFalse();
-        assertThat(told.get(1).getPrevious().getShardId()).isEqualTo("b");
+        assertThat(sent).extracting(ShardDiff::getPosition).containsExactly(42L, 42L, 43L);
+        assertThat(sent.get(1).hasCurrent()).isFalse();
+        assertThat(sent.get(1).getPrevious().getShardId()).isEqualTo("b");
     }
 
     @Test

@@ -139,7 +139,7 @@ class CheckpointSenderTest {
     }
 
     @Test
-    void receiverOfAnOlderVersion_isToldThatItsVersionCannotReadTheState() throws Exception {
+    void receiverOfAnOlderVersion_isNotifiedThatItsVersionCannotReadTheState() throws Exception {
         replica.apply(Commands.withRequestId(
                 Commands.ofSystem(
                         RaiseFeatureLevelRequest.newBuilder()

@@ -98,8 +98,8 @@ class MemberRevocationCheckTest {
 
     @Test
     void version_growsWithWhatConcernsMembers_andWithNothingElse() {
-        AtomicInteger told = new AtomicInteger();
-        standing.onChange(told::incrementAndGet);
+        AtomicInteger reported = new AtomicInteger();
+        standing.onChange(reported::incrementAndGet);
         long before = standing.version();
 
         replica.apply(Peers.register("p-1"));
@@ -112,7 +112,7 @@ class MemberRevocationCheckTest {
         standing.replaced(9);
 
         assertThat(standing.version()).isEqualTo(before + 3);
-        assertThat(told).hasValue(3);
+        assertThat(reported).hasValue(3);
     }
 
     @Test

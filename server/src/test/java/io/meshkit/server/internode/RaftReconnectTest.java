@@ -36,7 +36,7 @@ class RaftReconnectTest {
     }
 
     @Test
-    void whoeverDoesNotLead_hasNothingToLose() {
+    void nonLeader_hasNothingToLose() {
         replica.elect(Optional.of(FakeReplica.OTHER));
         reconnect.accept(THIRD);
         replica.elect(Optional.empty());

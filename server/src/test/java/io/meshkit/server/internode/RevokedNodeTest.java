@@ -160,7 +160,7 @@ class RevokedNodeTest {
     }
 
     @Test
-    void inbound_checkpointUnderWay_endsWithTheCertificate() throws Exception {
+    void inbound_checkpointInFlight_endsWithTheCertificate() throws Exception {
         ofServer.apply(Peers.register("p-1"));
         Path into = Files.createDirectory(directory.resolve("fetched"));
         CompletableFuture<IOException> failure = CompletableFuture.supplyAsync(

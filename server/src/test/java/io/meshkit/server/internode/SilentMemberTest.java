@@ -88,7 +88,7 @@ class SilentMemberTest {
     }
 
     @Test
-    void callUnderWay_ends_andTheNextGetsThroughOnANewConnection() throws Exception {
+    void callInFlight_ends_andTheNextGetsThroughOnANewConnection() throws Exception {
         firewall.forget();
 
         ExecutionException failure =

@@ -48,7 +48,7 @@ final class Keeper implements AutoCloseable {
         leases.remove(lease);
     }
 
-    /** Leases that were said to have ended while they were kept. */
+    /** Leases that were reported as expired while they were kept. */
     Set<Long> ended() {
         return ended;
     }

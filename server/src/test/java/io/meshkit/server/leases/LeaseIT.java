@@ -203,9 +203,9 @@ class LeaseIT {
     }
 
     /**
-     * No lease ended while it was kept alive, and once a keep-alive was acknowledged, none was even suspected within its
-     * TTL after that was sent. (This machine may starve the keeper, or a keep-alive on its way: then a suspicion
-     * is right.)
+     * No lease expired while it was kept alive, and once a keep-alive was acknowledged, none was even suspected within
+     * its TTL after that was sent. (This machine may starve the keeper, or a keep-alive on its way: then a suspicion is
+     * right.)
      */
     private static void assertNothingKeptWasLost() throws InterruptedException {
         assertThat(keeper.ended()).isEmpty();

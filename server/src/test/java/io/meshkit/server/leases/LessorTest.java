@@ -171,7 +171,7 @@ class LessorTest {
         pass(1_000);
         log.majority = false;
         for (int i = 0; i < 50; i++) {
-            // It tries all the time, and is told each time that it was in vain.
+            // It tries all the time, and is refused each time.
             assertThatThrownBy(() -> keepAlive(lease)).isInstanceOf(RegistryException.class);
             pass(200);
         }

@@ -17,21 +17,21 @@ import org.junit.jupiter.api.Test;
 
 class StartSequenceTest {
     private final AtomicLong nanos = new AtomicLong();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
     private final ServerHook hook = new ServerHook() {
         @Override
         public void starting(String step) {
-            told.add("starting " + step);
+            reported.add("starting " + step);
         }
 
         @Override
         public void started() {
-            told.add("started");
+            reported.add("started");
         }
 
         @Override
         public void ready() {
-            told.add("ready");
+            reported.add("ready");
         }
     };
 
@@ -43,7 +43,7 @@ class StartSequenceTest {
     }
 
     @Test
-    void steps_areTimedAndTold() throws Exception {
+    void steps_areTimedAndReported() throws Exception {
         MetricRegistry metrics = new MetricRegistry();
 
         assertThat(start.step("first", () -> take(7))).isEqualTo("made in 7");
@@ -52,7 +52,7 @@ class StartSequenceTest {
         take(250);
         start.ready();
 
-        assertThat(told).containsExactly("starting first", "starting second", "started", "ready");
+        assertThat(reported).containsExactly("starting first", "starting second", "started", "ready");
         assertThat(seconds(metrics, "first")).isEqualTo(0.007);
         assertThat(seconds(metrics, "second")).isEqualTo(0.03);
         assertThat(seconds(metrics, "readiness")).isEqualTo(0.25);
@@ -93,11 +93,11 @@ class StartSequenceTest {
             }
         };
         new Hooks(List.of(broken, hook)).started();
-        assertThat(told).containsExactly("started");
+        assertThat(reported).containsExactly("started");
     }
 
     @Test
-    void pulse_tellsReadinessOnce_andLifeOnlyWhileTheNodeLives() throws Exception {
+    void pulse_reportsReadinessOnce_andLifeOnlyWhileTheNodeLives() throws Exception {
         AtomicBoolean ready = new AtomicBoolean();
         CountDownLatch readied = new CountDownLatch(1);
         CountDownLatch lived = new CountDownLatch(1);

@@ -106,7 +106,7 @@ class LivePolicyTest {
     }
 
     @Test
-    void exception_endedSinceItWasAccepted_allowsNoMoreAndBlocksNothing() {
+    void exception_expiredSinceItWasAccepted_allowsNoMoreAndBlocksNothing() {
         LivePolicy live = live(PolicyDocument.EMPTY, true);
         patch("{'exceptions':[{'category':'control-plane','encodings':['raw'],'approvedBy':'ada','reason':'r',"
                 + "'expires':'2026-05-01T00:00:00Z'}]}");

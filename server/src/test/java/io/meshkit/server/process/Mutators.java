@@ -40,7 +40,7 @@ public final class Mutators {
         this.quorum = quorum;
     }
 
-    /** Peers registered and told so. */
+    /** Peers whose registration was acknowledged. */
     public long acknowledged() {
         return acknowledged.get();
     }

@@ -126,7 +126,7 @@ class ReloaderTest {
     }
 
     @Test
-    void badValue_isRefusedOnceWithItsLine_andMended() throws Exception {
+    void badValue_isRefusedOnceWithItsLine_andRepaired() throws Exception {
         int line = (int) text.lines().count() + 1;
         Files.writeString(file, with("limits: {slow-request-ms: soon, leader-wait-ms: 5}"));
         lookTwice();

@@ -72,14 +72,14 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-/** {@code can-i} says what the verb itself would do: by any bindings, under any policies, on any record. */
+/** {@code can-i} says what the RPC itself would do: by any bindings, under any policies, on any record. */
 class AccessReviewProperties {
     private static final long NOW_MS = 100_000;
     private static final MutationOptions TICKET =
             MutationOptions.newBuilder().setReason("x").setChangeTicket("CHG-1").build();
     private static final Map<String, String> BLUE = Map.of("team", "blue");
 
-    /** @param on what is asked about the verb; its name is that of the request */
+    /** @param on what is asked about the RPC; its name is that of the request */
     private record Probe(Message request, CanIRequest on) {
         Verb verb() {
             String name = request.getDescriptorForType().getName().replaceFirst("Request$", "");

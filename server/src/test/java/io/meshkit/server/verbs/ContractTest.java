@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Every verb of the contract has a rule and somebody who answers it. */
+/** Every RPC of the contract has a rule and somebody who answers it. */
 class ContractTest {
     private final FakeReplica replica = new FakeReplica();
 
@@ -57,7 +57,7 @@ class ContractTest {
         Message request = request(verb);
         switch (verb.kind()) {
             case VERB_KIND_MUTATION -> {
-                // What concerns the caller alone, a join, is for whoever is authenticated.
+                // What concerns the caller alone, a join, is for any authenticated caller.
                 assertThat(verb.access().self() || verb.scope().getNumber() >= Scope.SCOPE_OPERATE_VALUE)
                         .isTrue();
                 Command command = Commands.withRequestId(Commands.wrap(request, "tester"), "r1");

@@ -81,7 +81,7 @@ public final class FakeReplica implements Replica {
         scriptedReadIndex = Optional.of(answer);
     }
 
-    /** Tells this listener of what is applied from now on. */
+    /** Notifies this listener of what is applied from now on. */
     public synchronized void listen(ApplyListener next) {
         listener = next;
     }

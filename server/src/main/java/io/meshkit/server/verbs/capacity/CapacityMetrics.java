@@ -13,7 +13,7 @@ import io.meshkit.v1.StateRow.RecordCount;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-/** What {@link CapacityVerbs} answers, as metrics: what there is of everything that has a limit, and that limit. */
+/** What {@link CapacityVerbs} answers, as metrics: the usage of each limited resource, and its limit. */
 public final class CapacityMetrics {
     private final MetricRegistry registry;
     private final Replica replica;

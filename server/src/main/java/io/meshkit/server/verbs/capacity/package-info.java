@@ -1,5 +1,5 @@
 /**
- * How much the registry holds and how much it may hold, as a verb and as metrics.
+ * How much the registry holds and how much it may hold, as an RPC and as metrics.
  *
  * <p>Called by {@link io.meshkit.server.verbs.NodeVerbs} and by scrapes of the metrics. It changes nothing.
  */

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tells calls in flight that the known leader has changed.
+ * Notifies calls in flight that the known leader has changed.
  *
  * <p>All calls share one subscription to the replica: a call with its own callback on the replica's future would stay
  * in memory until the next election, long after it was answered. Thread: any number.
@@ -38,7 +38,8 @@ public final class LeaderEvents {
     }
 
     /**
-     * Runs the listener at every change from now on. For a change that is under way, check {@link #leader} afterwards.
+     * Runs the listener at every change from now on. For a change that is in progress, check {@link #leader}
+     * afterwards.
      */
     Registration onChange(Runnable listener) {
         // A new object, so that the same listener can be registered twice.

@@ -38,7 +38,7 @@ class ReadinessTest {
         assertThat(readiness.isReady()).isFalse();
     }
 
-    /** Else whoever asks would learn nothing of a node just when something is wrong with it. */
+    /** Otherwise the caller would learn nothing of a node just when something is wrong with it. */
     @Test
     void isReady_whenTheLeaderDoesNotAnswer_saysSoBeforeTheAskerGivesUp() {
         replica.elect(Optional.of(FakeReplica.OTHER));
