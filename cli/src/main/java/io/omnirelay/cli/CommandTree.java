@@ -133,7 +133,7 @@ final class CommandTree {
     private static Command commandOf(AnnotatedElement child) {
         Command command = child.getAnnotation(Command.class);
         if (command == null) {
-            throw new IllegalStateException(child + " is no command");
+            throw new IllegalStateException(child + " is not a command");
         }
         return command;
     }

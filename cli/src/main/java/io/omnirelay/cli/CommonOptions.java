@@ -52,7 +52,7 @@ final class CommonOptions {
 
     /** The long names of the common options that the command has no use for. */
     static Set<String> unusedBy(CommandSpec spec) {
-        // What a group does not use, the commands below it do not use either.
+        // Subcommands also ignore the options that their group ignores.
         return Stream.concat(
                         Stream.iterate(spec, Objects::nonNull, CommandSpec::parent), spec.mixins().values().stream())
                 .map(CommandSpec::userObject)

@@ -36,7 +36,7 @@ public final class HelpText {
         });
     }
 
-    /** Removes options for good: the command line prints its help last, and parses nothing after that. */
+    /** Removes options permanently. This is safe because the help is printed last, and nothing is parsed after it. */
     public static void dropUnused(CommandSpec spec) {
         for (String option : CommonOptions.unusedBy(spec)) {
             OptionSpec found = spec.findOption(option);

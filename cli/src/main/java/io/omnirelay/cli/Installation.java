@@ -29,9 +29,9 @@ public record Installation(String java, String classPath, Optional<Path> home) {
             List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
     /**
-     * JVM flags of this command, as in the launcher script. It runs only for a moment: few methods are worth compiling,
-     * the cache has no profile to wait for, small pages of memory would come one by one, nobody records its buffers, and a
-     * method called by reflection is called once.
+     * JVM flags of this command, as in the launcher script. They suit a short run: few methods are worth compiling, the
+     * cache has no profile to wait for, small memory pages would be faulted in one by one, nobody records its buffers,
+     * and a method called by reflection is called once.
      */
     public static final List<String> COMMAND_LINE_FLAGS = List.of(
             "-XX:+UseSerialGC",
@@ -45,7 +45,7 @@ public record Installation(String java, String classPath, Optional<Path> home) {
             "-Dio.netty.jfr.enabled=false",
             "-Djdk.reflect.useNativeAccessorOnly=true");
 
-    /** As the launcher script says; without it, as this process was started. */
+    /** The installation that the launcher script describes; without the script, that of this process. */
     public static Installation ofProcess() {
         @Nullable String home = System.getProperty("omnirelay.home");
         String java = System.getProperty(
@@ -58,8 +58,8 @@ public record Installation(String java, String classPath, Optional<Path> home) {
     }
 
     /**
-     * A package has a jar that names all others. Its caches were made elsewhere and fit one order of jars only, while
-     * that of {@code *} is the file system's.
+     * A package has one jar that lists all others. Its caches were built elsewhere and match only one order of jars,
+     * whereas {@code *} expands in the file system's order.
      */
     private static String classPath(Path library) {
         Path ordered = library.resolve("class-path.jar");

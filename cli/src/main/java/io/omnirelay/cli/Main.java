@@ -49,16 +49,16 @@ import picocli.CommandLine.UnmatchedArgumentException;
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:Done.",
-            "1:A fault: corrupt data, or a bug.",
-            "2:The command or the request is wrong.",
+            "1:Internal error: corrupt data or a bug.",
+            "2:The command or the request is invalid.",
             "3:Not authenticated, or not allowed.",
             "4:Not found.",
             "5:It exists already.",
-            "6:The state does not allow it now.",
+            "6:The current state does not allow the operation.",
             "7:The revision asked for has been compacted.",
-            "8:Too much, or too busy.",
+            "8:A limit was exceeded, or the server is overloaded.",
             "9:No leader or no quorum; nothing was changed.",
-            "10:It may have been applied; repeat it with the same --request-id."
+            "10:The change may have been applied; retry with the same --request-id."
         })
 public final class Main {
     private static final int USAGE_WIDTH = 100;
@@ -102,7 +102,7 @@ public final class Main {
             ErrorDetail detail = RegistryException.detail(
                             ErrorCode.INTERNAL,
                             "the output could not be written: " + loss,
-                            "What the command did stands; part of what it had to say is lost.")
+                            "The command took effect, but part of its output is lost.")
                     .setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED)
                     .build();
             exitCode = ErrorPrinter.print(detail, isJson(Arrays.asList(args)), streams);
@@ -155,7 +155,7 @@ public final class Main {
         return commandLine.execute(args);
     }
 
-    /** Whether it is a question to nodes that run, not the program that runs one. */
+    /** Whether the command queries running nodes, instead of running a node. */
     private static boolean isOurs(List<String> given) {
         return given.get(0).equals("server") && given.size() > 1 && ServerCommand.COMMANDS.contains(given.get(1));
     }
@@ -306,7 +306,7 @@ public final class Main {
         ErrorDetail detail = RegistryException.detail(
                         ErrorCode.INTERNAL,
                         trouble == null ? "unexpected: " + e : "I/O: " + FileTrouble.of(trouble),
-                        "Set OMNIRELAY_DEBUG=1 to see where.")
+                        "Set OMNIRELAY_DEBUG=1 to see the stack trace.")
                 .setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED)
                 .build();
         return ErrorPrinter.print(detail, json, streams);

@@ -73,7 +73,7 @@ final class OptionNames {
     }
 
     /**
-     * How well a name fits.
+     * How well an option name matches a field.
      *
      * @param words how many the option has in common with the field
      * @param place position of the first of them; -1 if the last one is the field's main word

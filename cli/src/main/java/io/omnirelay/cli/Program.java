@@ -33,22 +33,22 @@ public record Program(String name, String description, String mainClass, String 
                     "OMNIRELAY_SERVER_JAVA_OPTS"),
             new Program(
                     "jepsen",
-                    "Tests a quorum under faults and checks what it promised.",
+                    "Injects faults into a quorum and checks its consistency guarantees.",
                     "io.meshkit.jepsen.Main",
                     "OMNIRELAY_JEPSEN_JAVA_OPTS"),
             new Program(
                     "chaos",
-                    "Runs scenarios of faults, and judges them by their objectives.",
+                    "Runs fault scenarios and checks the results against their objectives.",
                     "io.omnirelay.cli.chaos.ChaosCommand",
                     "OMNIRELAY_CHAOS_JAVA_OPTS"),
             new Program(
                     "bench",
-                    "Measures a quorum, alone or beside others.",
+                    "Benchmarks a quorum, alone or against other systems.",
                     "io.meshkit.bench.Main",
                     "OMNIRELAY_BENCH_JAVA_OPTS"));
 
     /**
-     * Runs it to its end.
+     * Runs the program until it exits.
      *
      * @param arguments without the command's own name; {@code run} of the server is implied by its other arguments
      * @return its exit code

@@ -113,7 +113,7 @@ class AccessIT {
     }
 
     @Test
-    void lockedOut_whoeverOwnsTheMachine_comesBack() throws Exception {
+    void lockedOut_ownerOfTheMachine_regainsAccess() throws Exception {
         String me = cli.ok("mesh", "whoami", "--json").replaceAll("(?s).*\"principal\": \"([^\"]+)\".*", "$1");
         Cli.Result kept = cli.run("mesh", "access", "end", me, "--yes");
         assertThat(kept.exitCode()).isEqualTo(6);

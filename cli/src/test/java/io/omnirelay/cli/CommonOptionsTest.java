@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What every command makes of the options that all have: told by what a wrong value of it does. */
+/** Checks how every command treats the common options, by observing the effect of an invalid value. */
 @Order(1)
 class CommonOptionsTest {
     private static final Map<String, String> WRONG = new LinkedHashMap<>(Map.of(
@@ -59,10 +59,10 @@ class CommonOptionsTest {
             for (Map.Entry<String, String> option : WRONG.entrySet()) {
                 String name = option.getKey();
                 Cli.Result result = cli.run(sample.with(name, option.getValue()));
-                boolean told = result.err().contains("note: " + name + " has no effect");
+                boolean noted = result.err().contains("note: " + name + " has no effect");
                 boolean shown = help.contains(name + "=");
                 boolean refused = result.exitCode() == 2 && result.err().contains(option.getValue());
-                if (shown == told) {
+                if (shown == noted) {
                     wrong.add(
                             sample + " " + name + (shown ? " is in its help, and said to do nothing" : " is nowhere"));
                 } else if (shown && calls && !refused) {

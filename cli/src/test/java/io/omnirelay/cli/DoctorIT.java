@@ -40,7 +40,7 @@ class DoctorIT {
     }
 
     @Test
-    void doctor_tellsWhatIsWrong_whateverRuns() throws Exception {
+    void doctor_reportsWhatIsWrong_whateverRuns() throws Exception {
         Cli.Result before = run("doctor", "--json");
         assertThat(before.exitCode()).as(before.out() + before.err()).isIn(0, 1);
         assertThat(found(before, "majority")).containsExactly("unknown quorum");

@@ -24,7 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A registry of one node without a disk: the verbs are decided by the real state machine. */
+/** A registry of one node without a disk: the RPCs are decided by the real state machine. */
 public final class DomainRegistry implements AutoCloseable {
     private static final Caller ADMINISTRATOR =
             new Caller("ops", Credential.newBuilder().setMethod("test").build());

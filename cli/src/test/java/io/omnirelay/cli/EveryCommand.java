@@ -136,7 +136,7 @@ final class EveryCommand {
         return samples;
     }
 
-    /** Whether it calls a verb that no other command is for. */
+    /** Whether it calls an RPC that no other command is for. */
     static boolean isForAVerb(Sample sample) {
         return MORE.stream().noneMatch(line -> (line + " ").startsWith(sample.path() + " "));
     }

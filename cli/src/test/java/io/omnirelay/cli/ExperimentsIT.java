@@ -154,11 +154,11 @@ class ExperimentsIT {
 
         assertThat(ok("probe run --once --output wide --config", patient.toString(), "--context", path("reader")))
                 .contains(
-                        "verbs answer",
+                        "RPCs answer",
                         "6 streams open",
                         "negotiated http3",
                         "negotiated http2",
-                        "3 nodes told of a change");
+                        "3 nodes reported a change");
     }
 
     @Test
@@ -190,7 +190,7 @@ class ExperimentsIT {
             assertThat(inbox.mails.take()).contains("tls is healthy");
             assertThat(directory.resolve("children.log"))
                     .content()
-                    .contains("the probes stay as they were", "probe 'nothing'");
+                    .contains("the probes are unchanged", "probe 'nothing'");
             assertThat(Path.of(ok("probe report --data", path("agent")).strip()))
                     .content()
                     .contains("<td>tls</td>");

@@ -58,7 +58,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** A gRPC server with TLS that takes every verb of the contract: answers as told, else with an empty message. */
+/** A gRPC server with TLS that accepts every RPC of the contract: answers as stubbed, else with an empty message. */
 public final class FakeRegistry implements AutoCloseable {
     static final List<ServiceDescriptor> SERVICES = List.of(
             PeerServiceGrpc.getServiceDescriptor(),
@@ -135,7 +135,7 @@ public final class FakeRegistry implements AutoCloseable {
         return new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII));
     }
 
-    @SuppressWarnings("unchecked") // Every verb of the contract takes and gives messages.
+    @SuppressWarnings("unchecked") // Every RPC of the contract takes and gives messages.
     private ServerMethodDefinition<?, ?> definition(MethodDescriptor<?, ?> any) {
         MethodDescriptor<Message, Message> method = (MethodDescriptor<Message, Message>) any;
         Message empty =
@@ -166,19 +166,19 @@ public final class FakeRegistry implements AutoCloseable {
         }));
     }
 
-    /** Answers a verb; the answer may throw RegistryException. */
+    /** Answers an RPC; the answer may throw RegistryException. */
     public FakeRegistry on(String method, Function<Message, Message> answer) {
         answers.put(method, answer);
         return this;
     }
 
-    /** Answers the verbs that nothing else is told of. */
+    /** Answers the RPCs that have no other stub. */
     FakeRegistry otherwise(Function<Message, Message> answer) {
         others = answer;
         return this;
     }
 
-    /** What the next call of a streaming verb is answered with; further calls are forbidden. */
+    /** What the next call of a streaming RPC is answered with; further calls are forbidden. */
     public FakeRegistry onStream(String method, Consumer<StreamObserver<Message>> script) {
         streams.computeIfAbsent(method, name -> new ConcurrentLinkedQueue<>()).add(script);
         return this;

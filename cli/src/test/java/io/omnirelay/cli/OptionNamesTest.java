@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Told by what each option of each command changes in the request: an error about that field must name this option. */
+/** Finds the request field that each option of each command changes: an error about that field must name the option. */
 @Order(1)
 class OptionNamesTest {
     /** One of them suits nearly every option. */

@@ -207,7 +207,7 @@ class QuorumIT {
         Cli.Result up = cli.with("OMNIRELAY_SERVER_JAVA_OPTS", "-XX:NoSuchFlag")
                 .run("quorum", "up", "--data", data.toString(), "--base-port", Integer.toString(basePort));
         assertThat(up.exitCode()).isEqualTo(1);
-        assertThat(up.err()).contains("ended with exit code 1").contains("NoSuchFlag");
+        assertThat(up.err()).contains("exited with code 1").contains("NoSuchFlag");
         for (String node : List.of("node-1", "node-2", "node-3")) {
             assertThat(cli.ok("quorum", "down", "--data", data.toString())).contains(node + " was not running");
         }
@@ -225,9 +225,9 @@ class QuorumIT {
         assertThat(up.exitCode()).isEqualTo(1);
         assertThat(up.err())
                 .contains(
-                        "node-3 ended with exit code 1", "belongs to cluster", "by node-1, node-2", "quorum up --data");
+                        "node-3 exited with code 1", "belongs to cluster", "by node-1, node-2", "quorum up --data");
         assertTwoServe("p-1");
-        assertThat(cli.ok("quorum", "status")).contains("said last", "belongs to cluster");
+        assertThat(cli.ok("quorum", "status")).contains("its last output", "belongs to cluster");
 
         Files.writeString(identity, own);
         assertThat(up().out()).startsWith("node-3 ready");

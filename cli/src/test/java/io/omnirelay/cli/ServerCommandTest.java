@@ -63,7 +63,7 @@ class ServerCommandTest {
             assertThat(shown.out())
                     .contains("node-1", "2026-05-28T20:26:40Z", "applied", "log.level info -> debug", "file change")
                     .contains("refused", "server.yaml:3: log.level: 'l\\u001b[1moud' is none of")
-                    .endsWith("node-1 waits for a restart with limits.connections-max 10000 -> 77\n");
+                    .endsWith("node-1 needs a restart to apply limits.connections-max 10000 -> 77\n");
             assertThat(cli(registry).run("server", "reloads", "--json").out())
                     .contains("\"outcome\": \"applied\"", "\"setting\": \"limits.connections-max\"");
         }

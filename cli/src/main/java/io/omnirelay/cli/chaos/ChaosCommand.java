@@ -34,12 +34,13 @@ import picocli.CommandLine.Parameters;
 /** {@code omnirelay chaos}. */
 @Command(
         name = "omnirelay chaos",
-        description = "Runs scenarios of faults, and judges them by their objectives.",
+        description = "Runs fault scenarios and checks the results against their objectives.",
         synopsisSubcommandLabel = "COMMAND",
         footer = {"", "Exit code: 0 all valid, 1 any invalid, 2 any unknown or skipped, or an error."})
 public final class ChaosCommand {
     private static final String FILE = "chaos-scenarios.yaml";
-    private static final String HISTORY = "A line for each run. Default: history.jsonl beside the run's directory.";
+    private static final String HISTORY =
+            "History file, with one line per run. Default: history.jsonl beside the run's directory.";
     private static final int SEND_ATTEMPTS = 3;
 
     private static final Table<Scenario> SCENARIOS = Table.<Scenario>builder()
@@ -78,7 +79,7 @@ public final class ChaosCommand {
         return exitCode;
     }
 
-    @Command(description = "Checks a file of scenarios, and runs nothing.")
+    @Command(description = "Validates a scenario file without running it.")
     int lint(@Parameters(paramLabel = "FILE", description = FILE) Path file) {
         streams.out().println(read(file).getScenariosCount() + " scenarios, no problems");
         return 0;
@@ -90,11 +91,12 @@ public final class ChaosCommand {
         return 0;
     }
 
-    @Command(description = "Runs scenarios, writes reports, and notifies whom the file names.")
+    @Command(description = "Runs scenarios, writes reports, and notifies the receivers that the file lists.")
     int run(
             @Parameters(paramLabel = "FILE", description = FILE) Path file,
             @Mixin RunFlags flags,
-            @Option(names = "--out", paramLabel = "DIR", description = "A new one. Default: chaos-runs/TIME.") @Nullable
+            @Option(names = "--out", paramLabel = "DIR", description =
+                    "A new directory for the results. Default: chaos-runs/TIME.") @Nullable
                     Path named,
             @Option(names = "--history", paramLabel = "FILE", description = HISTORY) @Nullable Path history)
             throws IOException, InterruptedException {
@@ -126,12 +128,13 @@ public final class ChaosCommand {
 
     @Command(description = "Writes the same reports for results of any suite, beside their file.")
     int report(
-            @Parameters(paramLabel = "RESULTS", description = "In the form of a run's report.json.") Path results,
+            @Parameters(paramLabel = "RESULTS", description =
+                    "Results in the format of a run's report.json.") Path results,
             @Option(names = "--history", paramLabel = "FILE", description = HISTORY) @Nullable Path history,
             @Option(
                             names = "--notify",
                             paramLabel = "FILE",
-                            description = "With what notify has in a file of scenarios.")
+                            description = "Notify the receivers in the notify section of this scenario file.")
                     @Nullable
                     Path notify)
             throws IOException, InterruptedException {
@@ -177,7 +180,7 @@ public final class ChaosCommand {
         return report.verdict().exitCode();
     }
 
-    /** A receiver that is away does not change the verdict. */
+    /** An unreachable receiver does not change the verdict. */
     private void send(Receiver receiver, Receiver.Notice notice) throws InterruptedException {
         for (int attempt = 0; attempt < SEND_ATTEMPTS; attempt++) {
             TimeUnit.SECONDS.sleep(attempt);
@@ -185,7 +188,7 @@ public final class ChaosCommand {
                 receiver.send(notice);
                 return;
             } catch (IOException e) {
-                streams.err().println(Visible.line("note: " + receiver + " was not told: " + e));
+                streams.err().println(Visible.line("note: " + receiver + " was not notified: " + e));
             }
         }
     }

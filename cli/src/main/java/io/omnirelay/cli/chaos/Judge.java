@@ -32,7 +32,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Collects a scenario's result; the worst finding is its verdict. Thread: one. */
+/** Collects a scenario's result; the worst finding is its verdict. Not thread-safe. */
 final class Judge {
     private final SuiteResult.Builder result = SuiteResult.newBuilder().setVerdict(SUITE_VERDICT_VALID);
     private final long beganNanos = System.nanoTime();
@@ -48,7 +48,7 @@ final class Judge {
         }
     }
 
-    /** Reads what a run has left in jepsen's form. */
+    /** Reads the results of a run, which are in jepsen's format. */
     void read(Path directory) throws IOException {
         JsonObject run = JsonParser.parseString(Files.readString(directory.resolve(Report.TEST)))
                 .getAsJsonObject();
@@ -59,7 +59,7 @@ final class Judge {
                     SuiteVerdict.valueOf(Names.parse(SuiteVerdict.getDescriptor(), text(each, "verdict"))),
                     text(each, "checker") + ": " + text(each, "reason"));
         }
-        unjudged.forEach(checker -> find(SUITE_VERDICT_UNKNOWN, checker + " has not judged"));
+        unjudged.forEach(checker -> find(SUITE_VERDICT_UNKNOWN, checker + " gave no verdict"));
         run.getAsJsonArray("skipped")
                 .forEach(each -> find(SUITE_VERDICT_SKIPPED, text(each, "what") + ": " + text(each, "why")));
         List<JsonElement> faults = run.getAsJsonArray("faults").asList();
@@ -67,12 +67,12 @@ final class Judge {
                 .filter(each -> text(each, "hasShown").equals("false"))
                 .forEach(each -> find(SUITE_VERDICT_UNKNOWN, text(each, "name") + " has shown no effect"));
         if (faults.size() < scenario.getStepsCount() && result.getReasonsCount() == 0) {
-            find(SUITE_VERDICT_UNKNOWN, "only " + faults.size() + " of its steps had their turn");
+            find(SUITE_VERDICT_UNKNOWN, "only " + faults.size() + " of its steps ran");
         }
         measure(History.read(directory.resolve(Report.HISTORY)), load(run));
     }
 
-    /** The history begins with the lead-in, and the time limit after it. */
+    /** The history begins with the lead-in; the time limit starts after it. */
     static Duration load(JsonObject run) {
         JsonElement leadIn = run.getAsJsonObject("settings").get(TestInfo.LEAD_IN_SECONDS);
         return Duration.ofSeconds(run.get("timeLimitSeconds").getAsLong())

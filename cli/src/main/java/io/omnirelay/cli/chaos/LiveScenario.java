@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** A scenario of experiments, on a running quorum, under a load of its own. It leaves what a run of jepsen leaves. */
+/** Runs a scenario of experiments on a running quorum, under its own load. It writes the same files as a jepsen run. */
 record LiveScenario(Scenario scenario, MeshKitClient client, String ticket, Judge judge) {
     private static final int RATE_DEFAULT = 20;
 

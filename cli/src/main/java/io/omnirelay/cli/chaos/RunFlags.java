@@ -12,18 +12,18 @@ import picocli.CommandLine.Option;
 
 /** Which scenarios to run, and where. */
 final class RunFlags {
-    @Option(names = "--only", paramLabel = "ID|TAG", split = ",", description = "These scenarios. Default: all.")
+    @Option(names = "--only", paramLabel = "ID|TAG", split = ",", description = "The scenarios to run. Default: all.")
     List<String> only = new ArrayList<>();
 
     @Option(
             names = "--context",
             paramLabel = "FILE|DIR",
             description =
-                    "Run the experiments on this quorum. Default: on a scratch one, whatever the environment names.")
+                    "Run the experiments on this quorum. Default: a temporary quorum, regardless of the environment.")
     @Nullable
     Path context;
 
-    @Option(names = "--yes", description = "Confirms that the quorum of --context may be hurt.")
+    @Option(names = "--yes", description = "Confirm that faults may be injected into the quorum of --context.")
     boolean yes;
 
     @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
@@ -32,13 +32,13 @@ final class RunFlags {
     @Option(
             names = "--base-port",
             paramLabel = "PORT",
-            description = "Of the scratch quorum. Default: ${DEFAULT-VALUE}.")
+            description = "Base port of the temporary quorum. Default: ${DEFAULT-VALUE}.")
     int basePort = 18440;
 
     @Option(
             names = "--seed",
             paramLabel = "N",
-            description = "Of jepsen's operations and faults. Default: ${DEFAULT-VALUE}.")
+            description = "Random seed for jepsen's operations and faults. Default: ${DEFAULT-VALUE}.")
     long seed = 42;
 
     List<Scenario> select(ScenarioFile file) {

@@ -13,7 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A scenario of jepsen's faults, which is one run of jepsen: it makes, hurts, heals and removes a quorum of its own. */
+/**
+ * Runs a scenario of jepsen's faults as one jepsen run, which creates its own quorum, injects and heals the faults, and
+ * removes the quorum.
+ */
 final class SandboxScenario {
     private static final long QUIET_MS = 5_000;
     private static final int RATE_DEFAULT = 100;

@@ -47,7 +47,7 @@ final class ScenarioLint {
         scenario.getPrerequisites()
                 .getScenariosList()
                 .forEach(other ->
-                        require(earlier.contains(other), "its prerequisite " + other + " is no earlier scenario"));
+                        require(earlier.contains(other), "its prerequisite " + other + " is not an earlier scenario"));
         require(earlier.add(id), "two scenarios have this id");
         require(
                 List.of(0, 3, 5, 7).contains(scenario.getPrerequisites().getNodes()),
@@ -55,11 +55,11 @@ final class ScenarioLint {
         require(scenario.getRate() >= 0 && scenario.getRate() <= 10_000, "its rate must be 1 to 10000");
         require(scenario.getStepsCount() > 0, "it has no steps");
         if (isOfExperiments(scenario)) {
-            require(workloads(scenario).equals(List.of("register")), "experiments have only the workload register");
+            require(workloads(scenario).equals(List.of("register")), "experiments support only the register workload");
             require(
                     !scenario.getRollback().hasWithin()
                             || isUpTo(scenario.getRollback().getWithin(), 60),
-                    "rollback.within must be up to 60s");
+                    "rollback.within must be at most 60s");
             scenario.getStepsList().forEach(step -> experiment(step, nodes(scenario)));
         } else {
             require(!scenario.hasRollback(), "rollback is for experiments; jepsen heals its faults, and allows 60s");
@@ -75,7 +75,7 @@ final class ScenarioLint {
             ExperimentPlans.check(step.getExperiment(), (field, problem) -> require(false, problem));
             require(
                     2 * step.getExperiment().getNodesCount() < nodes,
-                    "an experiment may hurt only a minority; raise prerequisites.nodes");
+                    "an experiment may affect only a minority; raise prerequisites.nodes");
         }
     }
 
@@ -100,7 +100,7 @@ final class ScenarioLint {
         if (require(
                 RunCommand.runnable().containsAll(workloads)
                         && Set.copyOf(workloads).size() == workloads.size(),
-                "its workloads must be different ones of " + RunCommand.runnable())) {
+                "its workloads must be distinct, and among " + RunCommand.runnable())) {
             List<String> judging = workloads.stream()
                     .flatMap(workload -> Checkers.of(workload).stream())
                     .map(Checker::name)

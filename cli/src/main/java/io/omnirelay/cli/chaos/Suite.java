@@ -18,7 +18,10 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Runs scenarios one after the other. Experiments share a scratch quorum for as long as they are valid. Thread: one. */
+/**
+ * Runs scenarios in order. Experiments share a temporary quorum for as long as their verdicts are valid. Not
+ * thread-safe.
+ */
 final class Suite implements AutoCloseable {
     private final RunFlags flags;
     private final Path out;
@@ -43,7 +46,8 @@ final class Suite implements AutoCloseable {
                 close();
                 SandboxScenario.run(scenario, flags.seed, out.resolve(scenario.getId()), judge);
             } else if (flags.context != null && !notValid.isEmpty()) {
-                judge.find(SUITE_VERDICT_SKIPPED, "a quorum in use is hurt no further after " + notValid.getFirst());
+                judge.find(SUITE_VERDICT_SKIPPED,
+                        "no more faults are injected into a live quorum after the failure of " + notValid.getFirst());
             } else {
                 try (MeshKitClient client = MeshKitClient.open(Session.load(context(scenario)))) {
                     new LiveScenario(scenario, client, flags.ticket, judge).run(out.resolve(scenario.getId()));

@@ -25,11 +25,11 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** A run as HTML, JSON and JUnit's XML, beside the runs before it. */
+/** Writes a run as HTML, JSON and JUnit XML, and compares it with earlier runs. */
 record SuiteReport(SuiteRun run) {
     private static final int RUNS_SHOWN = 10;
 
-    /** What was skipped is not known to hold. */
+    /** A skipped scenario is not known to pass. */
     Verdict verdict() {
         return run.getResultsList().stream()
                 .map(SuiteReport::verdict)

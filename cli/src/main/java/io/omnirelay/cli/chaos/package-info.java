@@ -1,4 +1,7 @@
-/** Scenarios: jepsen's faults or experiments, jepsen's checkers, and objectives. A program of its own, with all jars. */
+/**
+ * Chaos scenarios, which combine jepsen's faults or experiments with jepsen's checkers and with objectives. They run as
+ * a separate program that has all jars on its class path.
+ */
 @NullMarked
 package io.omnirelay.cli.chaos;
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "console",
         description = {
-            "Opens the console in your browser, with your rights.",
+            "Opens the console in your browser, with your permissions.",
             "Also serves curl and other programs on this machine, until you press Ctrl-C."
         })
 @IgnoredOptions({"--output", "--json", "--timeout", "--consistency", "--transport", "--verbose"})
@@ -32,7 +32,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Mixin
     GlobalOptions global = new GlobalOptions();
 
-    @Option(names = "--port", paramLabel = "N", description = "Of the address on this machine. Default: a free one.")
+    @Option(names = "--port", paramLabel = "N", description = "Local port to listen on. Default: a free one.")
     int port;
 
     @Option(names = "--no-browser", description = "Only print the address.")
@@ -45,7 +45,8 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (port < 0 || port > 65_535) {
-            throw RegistryException.of(ErrorCode.INVALID_REQUEST, "--port is no port: " + port, "Give 1 to 65535.");
+            throw RegistryException.of(ErrorCode.INVALID_REQUEST,
+                    "--port is not a valid port: " + port, "Give 1 to 65535.");
         }
         ContextResolver meant = ContextResolver.of(global.context(), streams);
         ClientContext context = Session.load(meant.readable());
@@ -56,7 +57,8 @@ public final class ConsoleCommand implements Callable<Integer> {
                 Interrupt interrupt = new Interrupt(interrupted::countDown, streams, 0)) {
             streams.out().println(proxy.address() + "/console");
             streams.err()
-                    .println("Whoever has this address has your rights until you press Ctrl-C. For other programs:");
+                    .println("Anyone with this address has your permissions until you press Ctrl-C. For other"
+                            + " programs:");
             streams.err().println("  curl " + proxy.address() + "/meshkit/peers");
             streams.flush();
             if (!noBrowser) {
@@ -79,7 +81,7 @@ public final class ConsoleCommand implements Callable<Integer> {
         }
     }
 
-    /** Where there is a screen and a program for it. */
+    /** Opens a browser, if there is a display and a program to open it with. */
     private void open(String address) {
         boolean isMac = System.getProperty("os.name", "").startsWith("Mac");
         boolean hasScreen = isMac

@@ -19,14 +19,14 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Passes requests on to the registry, for callers on this machine that know the secret in its address. Other people's
- * programs can connect too, and so can pages of other sites in the same browser: neither know it.
+ * Forwards requests to the registry for local callers that know the secret in the proxy's address. Other users'
+ * programs can connect too, and so can pages of other sites in the same browser, but neither knows the secret.
  */
 final class LoopbackProxy implements AutoCloseable {
     private static final int SECRET_BYTES = 24;
-    /** More than any request that the registry takes. */
+    /** Larger than any request that the registry accepts. */
     private static final int BODY_MAX = 8 << 20;
-    /** Of one connection, or true of the registry's own port only. */
+    /** Headers that are hop-by-hop, or that apply only to the registry's own port. */
     private static final Set<String> NOT_PASSED_ON =
             Set.of(":status", "connection", "transfer-encoding", "content-length", "keep-alive", "alt-svc", "date");
 
@@ -44,7 +44,7 @@ final class LoopbackProxy implements AutoCloseable {
 
     /** @param port 0: a free one */
     static LoopbackProxy start(int port, Nodes nodes) throws IOException {
-        // Else the last bytes of each answer wait for the acknowledgement of those before.
+        // Otherwise the last bytes of each response wait until the earlier ones are acknowledged.
         System.setProperty("sun.net.httpserver.nodelay", "true");
         HttpServer server =
                 HttpServer.create(new InetSocketAddress(InetAddress.getByAddress(new byte[] {127, 0, 0, 1}), port), 0);
@@ -70,7 +70,7 @@ final class LoopbackProxy implements AutoCloseable {
         return origin() + "/" + secret;
     }
 
-    /** Leads to the console once. For a command line, which others on this machine can read. */
+    /** A single-use address of the console. It is for a command line, which other users of this machine can read. */
     String entry() {
         return origin() + "/" + entry;
     }
@@ -81,7 +81,7 @@ final class LoopbackProxy implements AutoCloseable {
             int end = path.indexOf('/', 1);
             String first = path.substring(1, end < 0 ? path.length() : end);
             if (!isForUs(exchange.getRequestHeaders().getFirst("host"))) {
-                // A name of another site that leads here would make its pages ours.
+                // If another site's name resolved to this address, its pages would share our origin (DNS rebinding).
                 refuse(exchange, 421, "This address is for 127.0.0.1 only.");
             } else if (end > 0 && isSame(first, secret)) {
                 pass(exchange, path.substring(end));
@@ -121,7 +121,7 @@ final class LoopbackProxy implements AutoCloseable {
     private void pass(HttpExchange exchange, String asked) throws IOException {
         int slash = asked.startsWith("/@") ? asked.indexOf('/', 1) : 0;
         if (slash < 0) {
-            refuse(exchange, 404, "After the node comes a path, as in /@node-1/meshkit/quorum.");
+            refuse(exchange, 404, "A path must follow the node, as in /@node-1/meshkit/quorum.");
             return;
         }
         String node = slash == 0 ? null : asked.substring(2, slash);
@@ -133,7 +133,7 @@ final class LoopbackProxy implements AutoCloseable {
         String query = exchange.getRequestURI().getRawQuery();
         byte[] body = exchange.getRequestBody().readNBytes(BODY_MAX + 1);
         if (body.length > BODY_MAX) {
-            refuse(exchange, 413, "The request is larger than any that the registry takes.");
+            refuse(exchange, 413, "The request exceeds the registry's size limit.");
             return;
         }
         HttpResponse<InputStream> response;
@@ -157,7 +157,7 @@ final class LoopbackProxy implements AutoCloseable {
             });
             int status = response.statusCode();
             boolean isEmpty = exchange.getRequestMethod().equals("HEAD") || status == 204 || status == 304;
-            // Where the length is known, the caller notices if the rest does not come. 0: it is not known.
+            // With a known length, the caller can detect a truncated body. 0 means that the length is unknown.
             long length = response.headers().firstValueAsLong("content-length").orElse(0);
             exchange.sendResponseHeaders(status, isEmpty ? -1 : length);
             if (!isEmpty) {
@@ -166,7 +166,7 @@ final class LoopbackProxy implements AutoCloseable {
         }
     }
 
-    /** Passes on each part as it comes: events must not wait for others. */
+    /** Forwards each part as it arrives, so that events are not held back. */
     private static void copy(InputStream from, OutputStream to) throws IOException {
         byte[] part = new byte[1 << 16];
         for (int n = from.read(part); n >= 0; n = from.read(part)) {

@@ -22,7 +22,7 @@ final class NoNodeException extends IOException {
         return code.httpStatus();
     }
 
-    /** As the registry itself reports errors. */
+    /** The error in the format that the registry itself uses. */
     byte[] problem() {
         StringBuilder json = new StringBuilder("{\"title\":\"No node answers\",\"status\":")
                 .append(status())

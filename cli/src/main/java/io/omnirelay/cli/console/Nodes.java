@@ -39,12 +39,15 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
 
-/** The registry's nodes, called as the context says: the first that answers, then the same one while it does. */
+/**
+ * Calls the registry's nodes with the context's settings. It uses the first node that answers, and stays with that node
+ * for as long as it answers.
+ */
 final class Nodes implements AutoCloseable {
     private static final Duration CONNECT = Duration.ofSeconds(2);
-    /** Longer than the registry itself lets a call take. */
+    /** Longer than the registry's own limit for a call. */
     private static final long ANSWER_SECONDS = 40;
-    /** Of one connection, set by the client itself, or what this proxy is there to replace. */
+    /** Headers that are hop-by-hop, are set by the HTTP client itself, or are replaced by this proxy. */
     private static final Set<String> NOT_PASSED_ON = Set.of(
             "host",
             "connection",
@@ -128,8 +131,8 @@ final class Nodes implements AutoCloseable {
     }
 
     /**
-     * Sends a request to the first node that answers. One that may have arrived is sent again only if it cannot have its
-     * effect twice.
+     * Sends a request to the first node that answers. A request that may have arrived is retried only if it is
+     * idempotent.
      *
      * @param only the node to ask, which the context names; null: any
      * @param path with the query, as the caller has encoded it
@@ -159,7 +162,7 @@ final class Nodes implements AutoCloseable {
         }
     }
 
-    /** The head of an answer must come in time; its body may be a stream without an end. */
+    /** The response headers must arrive in time; the body may be an endless stream. */
     private HttpResponse<InputStream> answer(HttpRequest request) throws IOException {
         CompletableFuture<HttpResponse<InputStream>> answer = http.sendAsync(request, BodyHandlers.ofInputStream());
         try {
@@ -171,7 +174,7 @@ final class Nodes implements AutoCloseable {
             throw e.getCause() instanceof IOException trouble ? trouble : new IOException(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("the command ends");
+            throw new InterruptedIOException("the command is stopping");
         }
     }
 

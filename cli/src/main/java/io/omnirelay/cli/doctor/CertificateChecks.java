@@ -10,21 +10,24 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Which certificates end soon. */
+/** Finds certificates that expire soon. */
 public final class CertificateChecks {
     private static final Duration SOON = Duration.ofDays(30);
-    /** Time to bring another authority to all members and clients. */
+    /** The time needed to distribute a new CA to all members and clients. */
     private static final Duration AUTHORITY_SOON = Duration.ofDays(180);
-    /** Members renew theirs before so little of its life is left; those that live for hours are renewed by the hour. */
+    /**
+     * Members renew their certificates before only this share of the lifetime is left; short-lived ones are renewed
+     * within hours.
+     */
     private static final int SHARE_LEFT = 4;
 
     private static final int AUTHORITY_SHARE_LEFT = 10;
-    /** From that feature level on, members renew the certificates that they began with. */
+    /** From this feature level on, members renew their initial certificates. */
     private static final int RENEWING_LEVEL = 2;
 
     private CertificateChecks() {}
 
-    /** @param subject whose it is */
+    /** @param subject the certificate's owner */
     public record Dated(String subject, String what, Instant begin, Instant end) {
         private static Dated of(String subject, String what, CertificateInUse certificate) {
             return new Dated(
@@ -34,8 +37,8 @@ public final class CertificateChecks {
                     Instant.ofEpochMilli(Timestamps.toMillis(certificate.getEndsAt())));
         }
 
-        private boolean endsSoon(Instant now, Duration soon, int shareLeft) {
-            // Ours begin a little before they are made, which matters if they live for minutes.
+        private boolean expiresSoon(Instant now, Duration soon, int shareLeft) {
+            // Our certificates are backdated a little, which matters if their lifetime is only minutes.
             Duration share = Duration.between(begin.plus(CertificateRequest.BEGINS_BEFORE), end)
                     .dividedBy(shareLeft);
             Duration left = Duration.between(now, end);
@@ -46,8 +49,8 @@ public final class CertificateChecks {
             Duration left = Duration.between(now, end);
             return what
                     + (left.isNegative()
-                            ? " has ended " + Quantity.time(left.negated()) + " ago"
-                            : " ends in " + Quantity.time(left));
+                            ? " expired " + Quantity.time(left.negated()) + " ago"
+                            : " expires in " + Quantity.time(left));
         }
     }
 
@@ -64,14 +67,14 @@ public final class CertificateChecks {
                 }
             }
             if (own.isEmpty()) {
-                findings.add(Check.CERTIFICATE.unknown(member.node(), "its version does not tell its certificates"));
+                findings.add(Check.CERTIFICATE.unknown(member.node(), "its version does not report its certificates"));
             }
             boolean renews = member.status().getFeatureLevel() >= RENEWING_LEVEL;
             findings.addAll(own(
                     own,
                     now,
                     renews
-                            ? "its log says why it was not renewed; one that you have issued yourself, replace in place"
+                            ? "its log says why it was not renewed; if you issued it yourself, replace it in place"
                             : "members renew their certificates by themselves once the upgrade is finalized",
                     renews ? "" : "omnirelay quorum upgrade finalize --yes"));
         }
@@ -79,11 +82,11 @@ public final class CertificateChecks {
         return findings;
     }
 
-    /** Those that end soon, else the first to end. */
+    /** Reports the certificates that expire soon, or else the first to expire. */
     public static List<Finding> own(List<Dated> certificates, Instant now, String help, String command) {
         return found(
                 certificates.stream()
-                        .filter(each -> each.endsSoon(now, SOON, SHARE_LEFT))
+                        .filter(each -> each.expiresSoon(now, SOON, SHARE_LEFT))
                         .map(each -> Check.CERTIFICATE
                                 .warning(each.subject(), each.found(now), help)
                                 .with(command))
@@ -91,17 +94,17 @@ public final class CertificateChecks {
                 first(certificates).map(each -> Check.CERTIFICATE.well(each.subject(), each.found(now))));
     }
 
-    /** The same for authorities, of which several members may tell. */
+    /** The same for CAs, which several members may report. */
     public static List<Finding> authorities(List<Dated> authorities, Instant now) {
         List<Dated> distinct = authorities.stream().distinct().toList();
         return found(
                 distinct.stream()
-                        .filter(each -> each.endsSoon(now, AUTHORITY_SOON, AUTHORITY_SHARE_LEFT))
+                        .filter(each -> each.expiresSoon(now, AUTHORITY_SOON, AUTHORITY_SHARE_LEFT))
                         .map(each -> Check.AUTHORITY.warning(
                                 each.subject(),
                                 each.found(now),
-                                "add a new one to every file that has it, issue certificates by that, then take the old"
-                                        + " one out: \"To change a CA\" in docs/certificates.md"))
+                                "add a new CA to every file that has this one, issue certificates from the new CA,"
+                                        + " then remove the old one: \"To change a CA\" in docs/certificates.md"))
                         .toList(),
                 first(distinct).map(each -> Check.AUTHORITY.well(each.subject(), each.found(now))));
     }

@@ -12,14 +12,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Certificates of files, for those that no running node tells of. */
+/** Checks certificate files that no running node reports on. */
 public final class CertificateFiles {
     private CertificateFiles() {}
 
     /**
-     * @param subject whose it is
-     * @param what    that it is
-     * @param help    if it ends soon
+     * @param subject the certificate's owner
+     * @param what describes the certificate
+     * @param help what to do if it expires soon
      */
     public static List<Finding> own(String subject, String what, Path file, String help, String command) {
         try {
@@ -32,7 +32,7 @@ public final class CertificateFiles {
         }
     }
 
-    /** The authorities of a file of trusted ones. */
+    /** Checks the CAs in a trust file. */
     public static List<Finding> authorities(Path file) {
         try {
             List<Dated> all = new ArrayList<>();

@@ -2,29 +2,29 @@ package io.omnirelay.cli.doctor;
 
 import java.util.Locale;
 
-/** What is looked at, and why it matters. The names are for programs, and stay. */
+/** The checks, each with the reason why it matters. Programs rely on the names, so they must not change. */
 public enum Check {
     MAJORITY("Without a majority of the members, nothing can be changed or read."),
-    MEMBER("The more members are down, the fewer others may fail."),
+    MEMBER("Each member that is down reduces the number of further failures that the quorum survives."),
     VOTE("A member without a vote does not help when others fail."),
     LAG("A member that is behind answers late and cannot take over."),
-    VERSION("Members of several versions work together only as long as an upgrade takes."),
+    VERSION("Members should run different versions only during an upgrade."),
     REPLICATION("Only a region that follows the primary can take over from it."),
     RESTORE("Until a restore has finished, the registry refuses all other calls."),
     ACCESS("Somebody must be able to administer the registry."),
-    CLOCK("Certificates, tokens and the times in the audit history go by the members' clocks."),
-    CLOCK_SYNC("A clock that nobody corrects drifts away from the others."),
-    CERTIFICATE("After its end, clients and members refuse whoever shows it."),
-    AUTHORITY("After its end, everything that it has signed is refused."),
-    DISK_ROOM("A member whose disk is full takes no changes."),
-    DISK_FILES("Without free inodes, no file can be made, however much room there is."),
+    CLOCK("Certificates, tokens and the times in the audit history depend on the members' clocks."),
+    CLOCK_SYNC("A clock that is not synchronized drifts away from the others."),
+    CERTIFICATE("Clients and members reject a certificate that has expired."),
+    AUTHORITY("When a CA expires, every certificate that it has signed is rejected."),
+    DISK_ROOM("A member whose disk is full accepts no changes."),
+    DISK_FILES("Without free inodes, no file can be created, even if there is free space."),
     DISK_SPEED("Each change waits until a majority has it on disk."),
     FILE_SYSTEM("What was acknowledged must survive a loss of power."),
-    MEMORY("A node that runs out of memory is ended, by itself or by the system."),
-    SWAP("Memory that must come back from disk makes a node pause; long pauses cost the leadership."),
+    MEMORY("A node that runs out of memory exits, or is killed by the system."),
+    SWAP("Swapping makes a node pause, and a leader that pauses for long loses its leadership."),
     OPEN_FILES("Each connection and each table takes an open file."),
     PORTS("A node cannot start while another program has its ports."),
-    UDP("Without UDP there is no HTTP/3; clients fall back to HTTP/2, each after a wait."),
+    UDP("Without UDP there is no HTTP/3; each client falls back to HTTP/2 after a delay."),
     SETTINGS("A node starts only with a valid configuration, and some values are dangerous.");
 
     private final String why;

@@ -6,11 +6,11 @@ import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Whether a disk is good for a node's data. */
+/** Checks whether a disk is suitable for a node's data. */
 public final class DiskChecks {
     /** Several changes share a sync, but each waits for one at least. */
     private static final Duration MEDIAN_MAX = Duration.ofMillis(20);
-    /** A sync that takes a greater part of the election timeout can cost the leadership. */
+    /** A sync that takes a larger share of the election timeout can cause a leader change. */
     private static final int SHARE_OF_TIMEOUT = 5;
 
     private static final int INODES_USED_PERCENT_MAX = 95;
@@ -40,8 +40,10 @@ public final class DiskChecks {
         if (times.median().compareTo(MEDIAN_MAX) > 0 || times.p99().compareTo(slowestMax) > 0) {
             return Check.DISK_SPEED.warning(
                     subject,
-                    found + "; good are " + Quantity.time(MEDIAN_MAX) + " and " + Quantity.time(slowestMax),
-                    "give the data a faster disk, or one that others do not keep busy");
+                    found
+                            + "; the recommended limits are "
+                            + Quantity.time(MEDIAN_MAX) + " and " + Quantity.time(slowestMax),
+                    "move the data to a faster or less busy disk");
         }
         return Check.DISK_SPEED.well(subject, found);
     }
@@ -86,7 +88,7 @@ public final class DiskChecks {
                             subject,
                             "the data are on a network file system (" + name
                                     + "), which may acknowledge what it has not" + " written",
-                            "move them to a disk of the machine")
+                            "move them to a local disk")
                     .with("node.data-dir");
         }
         return Check.FILE_SYSTEM.well(subject, name);

@@ -24,7 +24,7 @@ public record DiskProbe(String subject, Path directory, long minimum, long elect
     private static final String FILE = ".omnirelay-doctor";
     private static final int WRITES = 100;
     private static final int WRITE_BYTES = 4096;
-    /** A disk so slow is known to be after some writes. */
+    /** A few writes are enough to recognize a disk this slow. */
     private static final long NANOS_MAX = 2_000_000_000L;
 
     private static final Pattern PERCENT = Pattern.compile(" (\\d+)%|\\s-\\s");
@@ -40,7 +40,7 @@ public record DiskProbe(String subject, Path directory, long minimum, long elect
             findings.add(DiskChecks.room(subject, disk.getUsableSpace(), minimum));
             findings.add(DiskChecks.fileSystem(subject, disk.type()));
         } catch (IOException e) {
-            findings.add(Check.DISK_ROOM.unknown(subject, there + " cannot be looked at: " + FileTrouble.reason(e)));
+            findings.add(Check.DISK_ROOM.unknown(subject, there + " cannot be inspected: " + FileTrouble.reason(e)));
         }
         findings.add(files(there));
         findings.add(speed(there));
@@ -51,7 +51,7 @@ public record DiskProbe(String subject, Path directory, long minimum, long elect
         String[] lines = Tool.output("df", "-Pi", there.toString()).split("\n");
         Matcher percent = PERCENT.matcher(lines[lines.length - 1]);
         return lines.length < 2 || !percent.find()
-                ? Check.DISK_FILES.unknown(subject, "df -Pi does not tell the inodes")
+                ? Check.DISK_FILES.unknown(subject, "df -Pi does not report inodes")
                 : DiskChecks.files(subject, percent.group(1) == null ? null : Integer.valueOf(percent.group(1)));
     }
 

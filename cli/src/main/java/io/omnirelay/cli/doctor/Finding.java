@@ -14,7 +14,7 @@ public record Finding(Check check, String subject, Result result, String found, 
 
     public enum Result {
         WARNING,
-        /** It could not be checked, which does not mean that it is well. */
+        /** It could not be checked, which does not mean that it is healthy. */
         UNKNOWN,
         WELL;
 
@@ -29,7 +29,7 @@ public record Finding(Check check, String subject, Result result, String found, 
         return new Finding(check, subject, result, found, help, commandOrSetting);
     }
 
-    /** The same, found of something else. */
+    /** The same finding for another subject. */
     Finding of(String other) {
         return new Finding(check, other, result, found, help, command);
     }

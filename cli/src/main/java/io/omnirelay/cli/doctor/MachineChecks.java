@@ -2,12 +2,12 @@ package io.omnirelay.cli.doctor;
 
 import java.util.Map;
 
-/** Whether a machine has enough for the nodes on it. */
+/** Checks whether a machine has enough resources for its nodes. */
 public final class MachineChecks {
     private static final String MACHINE = "this machine";
     private static final long AVAILABLE_MIN = 256L << 20;
     private static final long SWAPPED_MAX = 64L << 20;
-    /** Of a JVM, beside its heap and the store's memory. */
+    /** The memory that a JVM needs in addition to its heap and the store's memory. */
     private static final long BESIDE_HEAP = 300L << 20;
 
     private MachineChecks() {}
@@ -28,7 +28,7 @@ public final class MachineChecks {
         }
         return available >= AVAILABLE_MIN
                 ? Check.MEMORY.well(MACHINE, found)
-                : Check.MEMORY.warning(MACHINE, "only " + found, "end other programs, or add memory");
+                : Check.MEMORY.warning(MACHINE, "only " + found, "stop other programs, or add memory");
     }
 
     /** What a node may use at most. */
@@ -55,7 +55,7 @@ public final class MachineChecks {
                 : Check.OPEN_FILES
                         .warning(
                                 node,
-                                found + ", and up to " + wanted + " wanted",
+                                found + ", and up to " + wanted + " needed",
                                 "raise the limit of the service, or lower limits.connections-max")
                         .with("LimitNOFILE=65536");
     }
@@ -66,9 +66,9 @@ public final class MachineChecks {
             case "yes" -> Check.CLOCK_SYNC.well(MACHINE, "the clock is set by a time service");
             case "no" ->
                 Check.CLOCK_SYNC
-                        .warning(MACHINE, "no time service sets the clock", "start one")
+                        .warning(MACHINE, "no time service sets the clock", "enable time synchronization")
                         .with("timedatectl set-ntp true");
-            default -> Check.CLOCK_SYNC.unknown(MACHINE, "the system does not tell (timedatectl)");
+            default -> Check.CLOCK_SYNC.unknown(MACHINE, "the system does not report it (timedatectl)");
         };
     }
 }

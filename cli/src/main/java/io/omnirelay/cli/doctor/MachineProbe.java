@@ -12,7 +12,10 @@ import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads what Linux tells of this machine and its processes; elsewhere these checks say that they cannot be made. */
+/**
+ * Reads what Linux reports about this machine and its processes. On other systems these checks report that they could
+ * not run.
+ */
 public final class MachineProbe {
     private static final Pattern KIB = Pattern.compile("(?m)^(\\w+):\\s+(\\d+) kB$");
     private static final Pattern OPEN_FILES = Pattern.compile("(?m)^Max open files\\s+(\\d+|unlimited)");
@@ -27,7 +30,7 @@ public final class MachineProbe {
         Long available = memory.get("MemAvailable");
         return List.of(
                 total == null || available == null
-                        ? Check.MEMORY.unknown("this machine", "the system does not tell (/proc/meminfo)")
+                        ? Check.MEMORY.unknown("this machine", "the system does not report it (/proc/meminfo)")
                         : MachineChecks.memory(total, available, wanted),
                 MachineChecks.clock(Tool.output("timedatectl", "show", "-p", "NTPSynchronized", "--value")));
     }
@@ -39,12 +42,12 @@ public final class MachineProbe {
         Long swapped = sizes(process.resolve("status")).get("VmSwap");
         findings.add(
                 swapped == null
-                        ? Check.SWAP.unknown(node, "the system does not tell of process " + pid)
+                        ? Check.SWAP.unknown(node, "the system does not report it for process " + pid)
                         : MachineChecks.swap(node, swapped));
         OptionalLong limit = openFiles(text(process.resolve("limits")));
         findings.add(
                 limit.isEmpty()
-                        ? Check.OPEN_FILES.unknown(node, "the system does not tell of process " + pid)
+                        ? Check.OPEN_FILES.unknown(node, "the system does not report it for process " + pid)
                         : MachineChecks.openFiles(node, limit.getAsLong(), settings));
         return findings;
     }

@@ -11,15 +11,18 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What the members' own answers tell, wherever they are. Cheap: {@code quorum status} looks at it, too. */
+/**
+ * Checks based on the members' own responses, wherever the members run. They are cheap, so {@code quorum status} runs
+ * them too.
+ */
 public final class MemberChecks {
     private static final long DISK_FREE_MIN = 1L << 30;
     private static final long LAG_ENTRIES_MAX = 10_000;
     private static final Duration CLOCKS_APART_MAX = Duration.ofSeconds(1);
-    /** From here on commands say that this machine's clock is off. */
+    /** From this offset on, commands warn that this machine's clock is wrong. */
     private static final Duration FROM_HERE_MAX = Duration.ofSeconds(30);
 
-    private static final String TIME_SERVICE = "have a time service set the clock there, such as chrony";
+    private static final String TIME_SERVICE = "synchronize the clock there with a time service such as chrony";
 
     private MemberChecks() {}
 
@@ -46,7 +49,7 @@ public final class MemberChecks {
             return Check.DISK_ROOM
                     .warning(
                             node,
-                            "disk low, " + free + " bytes free: what adds is refused while it leads",
+                            "disk low, " + free + " bytes free: writes that add data are refused while it leads",
                             "free space; meanwhile another member can lead")
                     .with("omnirelay quorum transfer-leadership");
         }
@@ -108,7 +111,7 @@ public final class MemberChecks {
             return Check.VERSION.well(
                     "quorum",
                     nodes.keySet().iterator().next() + ", feature level " + any.getFeatureLevel()
-                            + (more ? "; when no member has to go back: omnirelay quorum upgrade finalize" : ""));
+                            + (more ? "; once no rollback is needed: omnirelay quorum upgrade finalize" : ""));
         }
         String found = nodes.entrySet().stream()
                 .map(version -> version.getKey() + " on " + String.join(", ", version.getValue()))
@@ -123,7 +126,7 @@ public final class MemberChecks {
         @Nullable Duration fromHere = null;
         for (MemberFacts one : members) {
             if (one.clock() == null) {
-                findings.add(Check.CLOCK.unknown(one.node(), "its version does not tell the time"));
+                findings.add(Check.CLOCK.unknown(one.node(), "its version does not report its time"));
                 continue;
             }
             Duration distance = one.clock().distance();

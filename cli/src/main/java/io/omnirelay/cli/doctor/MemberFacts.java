@@ -4,9 +4,9 @@ import io.meshkit.v1.GetQuorumStatusResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a member says of itself.
+ * What a member reports about itself.
  *
- * @param clock null if it did not tell the time
+ * @param clock null if it did not report its time
  */
 public record MemberFacts(
         String node,

@@ -3,7 +3,7 @@ package io.omnirelay.cli.doctor;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Amounts as people read them. */
+/** Formats amounts for people. */
 public final class Quantity {
     private static final String[] UNITS = {"bytes", "KiB", "MiB", "GiB", "TiB"};
 

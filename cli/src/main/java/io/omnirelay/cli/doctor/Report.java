@@ -33,13 +33,13 @@ public final class Report {
 
     private static String heading(Result result) {
         return switch (result) {
-            case WARNING -> "TO SEE TO";
+            case WARNING -> "NEEDS ATTENTION";
             case UNKNOWN -> "NOT CHECKED";
-            case WELL -> "WELL";
+            case WELL -> "OK";
         };
     }
 
-    /** One finding for all subjects of which the same was found. */
+    /** Merges the findings that are the same for several subjects. */
     private static Collection<Finding> together(List<Finding> findings) {
         Map<Finding, Finding> together = new LinkedHashMap<>();
         for (Finding finding : findings) {

@@ -46,23 +46,23 @@ public final class Settings {
                     settings,
                     "storage.free-bytes-min",
                     "the disk may fill up until the node stops",
-                    "leave it out: the default is 512 MiB"));
+                    "remove the setting: the default is 512 MiB"));
         }
         if (settings.getOrDefault("listen.cors-origins", "").equals("*")) {
             findings.add(warning(
                     node,
                     settings,
                     "listen.cors-origins",
-                    "any web page can use a token that its reader's browser has",
-                    "name the pages that need it"));
+                    "any web page can use a token that its visitor's browser holds",
+                    "list only the origins that need access"));
         }
         if (number(settings, "tls.reload-interval-ms", 1) == 0) {
             findings.add(warning(
                     node,
                     settings,
                     "tls.reload-interval-ms",
-                    "renewed certificates are not used until somebody asks for it",
-                    "leave it out: the default is 10 s"));
+                    "renewed certificates are not used until a reload is requested",
+                    "remove the setting: the default is 10 s"));
         }
         if (number(settings, "raft.election-timeout-min-ms", ELECTION_TIMEOUT_MIN) < ELECTION_TIMEOUT_MIN) {
             findings.add(warning(
@@ -70,7 +70,7 @@ public final class Settings {
                     settings,
                     "raft.election-timeout-min-ms",
                     "load or a pause costs the leader its leadership",
-                    "leave it out: the default is 1 s"));
+                    "remove the setting: the default is 1 s"));
         }
         if (settings.containsKey("bootstrap.issuer.key")
                 && settings.getOrDefault("bootstrap.issuer.issued-only", "").equals("false")) {
@@ -78,7 +78,7 @@ public final class Settings {
                     node,
                     settings,
                     "bootstrap.issuer.issued-only",
-                    "whoever steals the workload CA's key can be an administrator",
+                    "anyone who steals the workload CA's key can become an administrator",
                     "set it to true on every node"));
         }
         if (hasData && settings.getOrDefault("node.initial-state", "").equals("new")) {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
-/** Small programs of the system, for what Java does not tell. */
+/** Runs small system tools, for information that Java does not provide. */
 final class Tool {
     private static final long SECONDS_MAX = 5;
 
@@ -17,7 +17,7 @@ final class Tool {
             builder.environment().put("LC_ALL", "C");
             Process process = builder.start();
             process.getOutputStream().close();
-            // Some lines, which fit into the pipe.
+            // The output is only a few lines, which fit into the pipe.
             if (!process.waitFor(SECONDS_MAX, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
                 return "";

@@ -1,6 +1,6 @@
 /**
- * Whether a quorum and its machines are well. Checks are functions of values that were found; probes find those of this
- * machine. Nothing here changes anything.
+ * Health checks of a quorum and its machines. Checks are functions of measured values; probes measure the values of
+ * this machine. Nothing here changes anything.
  */
 @NullMarked
 package io.omnirelay.cli.doctor;

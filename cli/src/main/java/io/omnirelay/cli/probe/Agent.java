@@ -32,7 +32,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Runs the probes of a file until it is told to end. A probe of its own fails while the file is wrong or results cannot be kept. */
+/**
+ * Runs the probes of a file until it is stopped. A built-in probe fails while the file is invalid or results cannot be
+ * saved.
+ */
 final class Agent {
     private static final long ROUND_MS = 1_000;
     private static final long ALERTS_MS = 5_000;
@@ -108,12 +111,13 @@ final class Agent {
                         "another agent uses " + files.directory(),
                         "Name another directory with --data.");
             }
-            log(scheduler.latest().size() + " probes run; results and reports: " + files.directory());
-            Thread.startVirtualThread(() -> repeat("alerts are not sent", ALERTS_MS, alerts::send));
+            log(scheduler.latest().size() + " probes running; results and reports: " + files.directory());
+            Thread.startVirtualThread(() -> repeat("failed to send alerts", ALERTS_MS, alerts::send));
             Thread.startVirtualThread(
-                    () -> repeat("reports are not written", TIDY_MS, () -> files.tidy(Instant.now())));
-            Thread.startVirtualThread(() -> repeat("the probes stay as they were", ROUND_MS, this::reload));
-            repeat("results are not taken", ROUND_MS, () -> write(files));
+                    () -> repeat("failed to write reports", TIDY_MS, () -> files.tidy(Instant.now())));
+            Thread.startVirtualThread(() -> repeat(
+                    "failed to reload the file, so the probes are unchanged", ROUND_MS, this::reload));
+            repeat("failed to collect results", ROUND_MS, () -> write(files));
             write(files);
         }
     }
@@ -124,7 +128,7 @@ final class Agent {
 
     private void reload() {
         if (load()) {
-            log("the file has changed; " + scheduler.latest().size() + " probes run");
+            log("the file has changed; " + scheduler.latest().size() + " probes running");
         }
     }
 
@@ -136,7 +140,7 @@ final class Agent {
             alerts.add(changed);
         });
         if (!results.isEmpty()) {
-            attempt("results are lost", () -> files.append(results));
+            attempt("failed to save results, which are lost", () -> files.append(results));
         }
     }
 

@@ -83,7 +83,7 @@ record AgentFiles(Path directory) {
             return from().plus(Duration.ofDays(days));
         }
 
-        /** With time for its last runs to end. */
+        /** Leaves time for the last runs to finish. */
         boolean isOver(Instant now) {
             return to().plusSeconds(300).isBefore(now);
         }
@@ -116,12 +116,12 @@ record AgentFiles(Path directory) {
                                 ? ""
                                 : "; unreadable results: " + report.getUnreadableLines()))
                 .table(
-                        "What was wrong",
+                        "Incidents",
                         List.of("from", "to", "probe", "what"),
                         report.getIncidentsList().stream()
                                 .map(each -> List.of(
                                         each.getFrom(),
-                                        each.hasTo() ? each.getTo() : new Page.Marked("not ended", false),
+                                        each.hasTo() ? each.getTo() : new Page.Marked("ongoing", false),
                                         each.getProbe(),
                                         each.getMessage())))
                 .table(

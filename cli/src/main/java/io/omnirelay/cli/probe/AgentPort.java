@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Shows an agent's results under the paths and names that a node has. It asks for no credentials. */
+/** Serves an agent's results under the same paths and names as a node does. It requires no credentials. */
 final class AgentPort {
     private AgentPort() {}
 

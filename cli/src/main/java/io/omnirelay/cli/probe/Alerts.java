@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Tells receivers when probes begin or cease to fail. One that cannot be reached gets it later. Thread: any adds, one sends. */
+/**
+ * Notifies receivers when probes start or stop failing. An unreachable receiver is notified later. Thread: any thread
+ * may add, and one thread sends.
+ */
 final class Alerts {
     private static final int UNSENT_MAX = 1_000;
 
@@ -43,7 +46,7 @@ final class Alerts {
         }
     }
 
-    /** Sends each receiver one notice of all that it has not had. */
+    /** Sends each receiver one notification with everything that it has not received yet. */
     void send() throws InterruptedException {
         for (Map.Entry<Receiver, List<ProbeResult>> due : due().entrySet()) {
             List<ProbeResult> results = due.getValue();
@@ -58,7 +61,7 @@ final class Alerts {
                                 ProbeResults.newBuilder().addAllResults(results).build()));
                 sent(due.getKey(), results);
             } catch (IOException e) {
-                log.accept(due.getKey() + " is not told yet: " + e);
+                log.accept(due.getKey() + " has not been notified yet: " + e);
             }
         }
     }

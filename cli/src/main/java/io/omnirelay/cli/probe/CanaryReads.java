@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.function.BiFunction;
 
 /**
- * The canary has one writer and a revision that grows, so its reads are linearizable if none shows less than a read that had
- * returned before. Local reads only raise that bar: what any node shows is committed.
+ * Checks reads of the canary. It has one writer and a growing revision, so its reads are linearizable if none shows a
+ * lower revision than a read that returned earlier. Local reads only raise that minimum, because whatever a node shows
+ * is committed.
  */
 final class CanaryReads implements Probe {
     private final List<String> nodes;
@@ -39,7 +40,7 @@ final class CanaryReads implements Probe {
                 try {
                     seen.add(read.apply(node, level));
                 } catch (RegistryException e) {
-                    // A node that is away is for other probes to name.
+                    // Other probes report a node that is unreachable.
                     unread = Outcome.of(
                             false,
                             e.code() == ErrorCode.NOT_FOUND

@@ -14,7 +14,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** A watch of one node from now on, for which a lost connection is a failure. Its waits end by interruption. */
+/**
+ * Watches one node from the current revision, and treats a lost connection as a failure. Only an interrupt cancels its
+ * waits.
+ */
 final class NodeWatch implements AutoCloseable {
     private final BlockingQueue<Object> arrived = new LinkedBlockingQueue<>();
     private final Watch watch;
@@ -49,7 +52,7 @@ final class NodeWatch implements AutoCloseable {
         });
     }
 
-    /** @return the revision after which it tells of changes */
+    /** @return the revision after which it reports changes */
     long awaitOpened() throws InterruptedException {
         return await(WatchResponse::hasOpened).message().getRevision();
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Option;
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 public final class ProbeCommand {
-    private static final String DATA = "Of results and reports. Default: ${DEFAULT-VALUE}.";
+    private static final String DATA = "Directory for results and reports. Default: ${DEFAULT-VALUE}.";
 
     @Mixin
     GlobalOptions global = new GlobalOptions();
@@ -40,7 +40,7 @@ public final class ProbeCommand {
         this.streams = streams;
     }
 
-    @Command(description = "Runs the probes of a file until Ctrl-C, and follows changes of the file.")
+    @Command(description = "Runs the probes of a file until Ctrl-C, and reloads the file when it changes.")
     @IgnoredOptions({"--consistency", "--node", "--timeout"})
     int run(
             @Option(names = "--config", paramLabel = "FILE", required = true, description = "probes.yaml.") Path config,
@@ -49,15 +49,16 @@ public final class ProbeCommand {
                             names = "--name",
                             paramLabel = "NAME",
                             defaultValue = "agent",
-                            description = "Of this agent, in its results. Default: ${DEFAULT-VALUE}.")
+                            description = "Name of this agent in its results. Default: ${DEFAULT-VALUE}.")
                     String name,
             @Option(
                             names = "--listen",
                             paramLabel = "HOST:PORT",
-                            description = "Serve /metrics and /omnirelay/control/probes, to anybody.")
+                            description = "Serve /metrics and /omnirelay/control/probes, without authentication.")
                     @Nullable
                     String listen,
-            @Option(names = "--once", description = "Run each once, and show the results; exit code 6 if any fails.")
+            @Option(names = "--once", description =
+                    "Run each probe once and show the results; exit code 6 if any fails.")
                     boolean once)
             throws IOException {
         try (Session session = Session.ofOneRegion(global, streams);
@@ -78,7 +79,8 @@ public final class ProbeCommand {
         }
     }
 
-    @Command(description = "Writes the report of a day or a week so far, as HTML and JSON, and names its page.")
+    @Command(description =
+            "Writes the report of a day or a week so far, as HTML and JSON, and prints the path of the page.")
     @IgnoredOptions({
         "--context",
         "--timeout",
@@ -91,9 +93,10 @@ public final class ProbeCommand {
     })
     int report(
             @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
-            @Option(names = "--day", paramLabel = "YYYY-MM-DD", description = "In UTC. Default: today.") @Nullable
+            @Option(names = "--day", paramLabel = "YYYY-MM-DD", description =
+                    "The day to report on, in UTC. Default: today.") @Nullable
                     String day,
-            @Option(names = "--week", description = "Of that day's week, from Monday on.") boolean week)
+            @Option(names = "--week", description = "Report on that day's week, starting on Monday.") boolean week)
             throws IOException {
         AgentFiles files = new AgentFiles(data);
         if (!Files.isDirectory(files.results())) {
@@ -111,7 +114,7 @@ public final class ProbeCommand {
             return LocalDate.parse(day);
         } catch (DateTimeParseException e) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--day: " + day + " is no day", "For example 2026-12-24.");
+                    ErrorCode.INVALID_REQUEST, "--day: " + day + " is not a valid date", "For example 2026-12-24.");
         }
     }
 }

@@ -32,7 +32,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
-/** Probes of every verb that a reader may use, found in the contract, so that a new verb is probed by itself. */
+/**
+ * Probes for every RPC that a reader may call. They are derived from the contract, so that a new RPC is probed
+ * automatically.
+ */
 final class ReadVerbs {
     /** They read all records. */
     private static final String HEAVY = "HashReplicatedRecords,VerifyReplication";
@@ -41,7 +44,7 @@ final class ReadVerbs {
     private static final List<String> NAMES =
             List.of("id", "name", "namespace", "shard_id", "node_id", "peer_id", "scope");
 
-    /** Answers about the state, such as "there is no replication": the verb works. */
+    /** Errors that describe the state, such as "there is no replication", and so show that the RPC works. */
     private static final Set<ErrorCode> ANSWERS =
             Set.of(ErrorCode.NOT_FOUND, ErrorCode.PRECONDITION_FAILED, ErrorCode.COMPACTED);
 
@@ -85,7 +88,7 @@ final class ReadVerbs {
                 }
             }
             return Probe.Outcome.of(
-                    failed.isEmpty(), failed.isEmpty() ? verbs.size() + " verbs answer" : String.join("; ", failed));
+                    failed.isEmpty(), failed.isEmpty() ? verbs.size() + " RPCs answer" : String.join("; ", failed));
         };
     }
 

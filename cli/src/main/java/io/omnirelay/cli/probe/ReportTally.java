@@ -17,9 +17,9 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** Makes a report of results, given in the order in which they ended. Thread: one. */
+/** Builds a report from results, which must be given in the order in which they finished. Not thread-safe. */
 final class ReportTally {
-    /** Beyond the time at which a run was due; an agent's restart within it is not worth a line. */
+    /** How long a run may be overdue; an agent's restart within this time is not reported. */
     private static final long SILENCE_MS = 120_000;
 
     private final ProbeReport.Builder report = ProbeReport.newBuilder();
@@ -85,7 +85,7 @@ final class ReportTally {
         probes.computeIfAbsent(result.getProbe(), unused -> new Series()).add(result);
     }
 
-    /** Time without results must not pass for time without trouble. */
+    /** A period without results must not count as a period without failures. */
     private void noteSilence(long untilMs, long dueOtherwise) {
         if (untilMs - lastMs > SILENCE_MS
                 && untilMs

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 record SyntheticChecks(Session session) {
     private static final Set<String> OF_ONE_NODE = Set.of("reads", "streams", "transport", "certificates");
 
-    /** A probe of one node that names none becomes one for each: NAME.NODE. */
+    /** A per-node probe that names no node becomes one probe for each node, named NAME.NODE. */
     List<ProbeKinds.Planned> plan(ProbeKinds others, List<ProbeSpec> specs) {
         MeshKitClient client = session.client();
         return others.with("reads", params -> ReadVerbs.reads(client, once(node(params), params.timeout()), params))
@@ -59,7 +59,7 @@ record SyntheticChecks(Session session) {
             completed.setLatencyMax(Durations.fromSeconds(1));
         }
         if (spec.getKind().equals("canary") && !spec.hasFailures()) {
-            // One stale read is a broken promise.
+            // A single stale read violates the guarantee.
             completed.setFailures(1);
         }
         return Stream.of(completed.build());
@@ -86,7 +86,7 @@ record SyntheticChecks(Session session) {
                 QuorumServiceGrpc.getGetQuorumStatusMethod(), GetQuorumStatusRequest.getDefaultInstance(), settings);
     }
 
-    /** On a new connection: one that stays open would outlive a certificate. */
+    /** Uses a new connection, because one that stays open would outlive a certificate. */
     private Probe transport(ProbeParams params) {
         TransportMode mode = TransportMode.parse(params.required("transport"));
         CallSettings settings = once(node(params), params.timeout());
@@ -123,7 +123,7 @@ record SyntheticChecks(Session session) {
                 .getMeta();
     }
 
-    /** Its latency is from the first node that tells of the canary's next change to the last. */
+    /** Its latency is the time from the first to the last node that reports the canary's next change. */
     private Probe.Outcome propagation() throws InterruptedException {
         List<NodeWatch> watches = new ArrayList<>();
         try {
@@ -135,13 +135,15 @@ record SyntheticChecks(Session session) {
             for (NodeWatch watch : watches) {
                 opened.accept(watch.awaitOpened());
             }
-            LongSummaryStatistics told = new LongSummaryStatistics();
+            LongSummaryStatistics arrivals = new LongSummaryStatistics();
             for (NodeWatch watch : watches) {
-                told.accept(watch.await(message -> message.hasChange() && message.getRevision() > opened.getMax())
+                arrivals.accept(watch.await(message -> message.hasChange() && message.getRevision() > opened.getMax())
                         .nanos());
             }
             return new Probe.Outcome(
-                    true, watches.size() + " nodes told of a change", Duration.ofNanos(told.getMax() - told.getMin()));
+                    true,
+                    watches.size() + " nodes reported a change",
+                    Duration.ofNanos(arrivals.getMax() - arrivals.getMin()));
         } finally {
             watches.forEach(NodeWatch::close);
         }

@@ -50,20 +50,20 @@ import picocli.CommandLine.Option;
 @Command(
         name = "doctor",
         description = {
-            "Checks whether a quorum and this machine are well, and says what helps. It changes nothing.",
+            "Checks the health of a quorum and of this machine, and suggests fixes. It changes nothing.",
             "Works without a quorum, too: then it checks the machine, and the configuration that is there."
         },
         exitCodeListHeading = "%nExit codes:%n",
         exitCodeList = {
             "0:Nothing is wrong with what could be checked.",
-            "1:There is something to see to.",
-            "9:The quorum does not serve."
+            "1:At least one check needs attention.",
+            "9:The quorum is unavailable."
         })
 @IgnoredOptions({"--consistency", "--node"})
 public final class DoctorCommand implements Callable<Integer> {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
     private static final int WARNING = 1;
-    /** How a hint goes on with a command. */
+    /** Separates the text of a hint from the command that follows it. */
     private static final String COMMAND = ": omnirelay ";
 
     @Mixin
@@ -99,12 +99,13 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.add(Check.MAJORITY.unknown(
                     "quorum",
                     QuorumFiles.exist(layout) || !new NodeMarks(layout).nodes().isEmpty()
-                            ? "nobody is asked without a client.yaml: type the same where you administer the quorum"
+                            ? "no member can be queried without a client.yaml: run this command where you administer"
+                                    + " the quorum"
                             : "there is none in " + layout.directory() + " yet"));
         }
         LocalChecks local = new LocalChecks(layout, streams.environment());
         findings.addAll(local.look(endpoints));
-        // What the machine itself tells of its disks is more.
+        // The machine's own disk checks give more detail.
         findings.removeIf(finding -> finding.check() == Check.DISK_ROOM
                 && finding.result() == Result.WELL
                 && local.nodes().size() > 1
@@ -143,7 +144,8 @@ public final class DoctorCommand implements Callable<Integer> {
                 } else if (!seen.ready() && view.ready()) {
                     findings.add(Check.MEMBER
                             .warning(
-                                    seen.node(), "it answers, but is not ready", "wait; its log says for what it waits")
+                                    seen.node(), "it answers, but is not ready",
+                                            "wait; its log says what it is waiting for")
                             .with(quorum.up(layout)));
                 }
             }
@@ -167,7 +169,7 @@ public final class DoctorCommand implements Callable<Integer> {
         try {
             status = Regions.status(session);
         } catch (RegistryException e) {
-            // A server that is too old to know of regions refuses for good.
+            // A server that is too old to support regions fails with an error that is not retryable.
             if (e.code().retryable()) {
                 findings.add(Check.REPLICATION.unknown("quorum", e.detail().getMessage()));
             }
@@ -217,8 +219,8 @@ public final class DoctorCommand implements Callable<Integer> {
                             .warning(
                                     endpoint.node(),
                                     "it answers by TCP, but not by HTTP/3 from here",
-                                    "let UDP through to port " + endpoint.httpsPort()
-                                            + "; if that cannot be, spare clients the wait")
+                                    "allow UDP traffic to port " + endpoint.httpsPort()
+                                            + "; if that is not possible, make clients skip HTTP/3")
                             .with("OMNIRELAY_TRANSPORT=http2"));
                 }
             }
@@ -235,11 +237,11 @@ public final class DoctorCommand implements Callable<Integer> {
                     context.certificate(),
                     context.tokenFile() == null
                             ? "ask an administrator for another credential"
-                            : "take certificate and key out of the file: its token does the same",
+                            : "remove certificate and key from the file: its token is sufficient",
                     ""));
         }
-        boolean told = findings.stream().anyMatch(finding -> finding.check() == Check.AUTHORITY);
-        if (context.ca() != null && !told) {
+        boolean reported = findings.stream().anyMatch(finding -> finding.check() == Check.AUTHORITY);
+        if (context.ca() != null && !reported) {
             findings.addAll(CertificateFiles.authorities(context.ca()));
         }
     }

@@ -21,8 +21,9 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum down}. */
 @Command(
         name = "down",
-        description = "Stops the nodes of a quorum on this machine, or the one of --node. Their data stay.",
-        footer = {"", "Of several regions it stops all; --data DIR/REGION stops one."})
+        description =
+                "Stops the nodes of a quorum on this machine, or only the one named by --node. Their data are kept.",
+        footer = {"", "With several regions, it stops all of them; --data DIR/REGION stops one."})
 @IgnoredOptions({"--timeout", "--consistency", "--transport", "--verbose", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 final class DownCommand implements Callable<Integer> {
@@ -36,7 +37,7 @@ final class DownCommand implements Callable<Integer> {
     @Option(
             names = "--grace",
             paramLabel = "SECONDS",
-            description = "How long a node may take to end before it is killed. Default: ${DEFAULT-VALUE}.")
+            description = "How long a node may take to stop before it is killed. Default: ${DEFAULT-VALUE}.")
     int graceSeconds = 20;
 
     @Override

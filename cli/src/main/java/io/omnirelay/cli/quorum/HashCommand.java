@@ -22,11 +22,11 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum hash}. */
 @Command(
         name = "hash",
-        description = "Compares the nodes' state by its hashes; with --node shows one node's.",
+        description = "Compares the hashes of the nodes' state; with --node, shows the hashes of one node.",
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:All nodes answered, and those at the same revision have the same hashes.",
-            "1:They have not: the state diverged.",
+            "1:The hashes differ: the state has diverged.",
             "9:A node did not answer; the others agree."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -76,7 +76,7 @@ final class HashCommand implements Callable<Integer> {
             if (hashes.isEmpty()) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
-                        "--node: " + quorum.global().node() + " is no member of the quorum",
+                        "--node: " + quorum.global().node() + " is not a member of the quorum",
                         "Give one of "
                                 + session.client().endpoints().stream()
                                         .map(Endpoint::node)

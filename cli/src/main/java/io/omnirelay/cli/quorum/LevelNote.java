@@ -33,8 +33,8 @@ final class LevelNote {
             return Optional.of(text);
         }
         if (behind.isEmpty()) {
-            return Optional.of(text + ": every member that answers can do more. Once none has to go back to the version"
-                    + " before: omnirelay quorum upgrade finalize");
+            return Optional.of(text + ": every member that answers supports a higher level. Once no rollback is"
+                    + " needed: omnirelay quorum upgrade finalize");
         }
         return Optional.of(text + ": not upgraded yet: "
                 + behind.stream().map(GetQuorumStatusResponse::getNode).collect(Collectors.joining(", ")));

@@ -23,8 +23,9 @@ import picocli.CommandLine.ParentCommand;
         description = "Prepares a quorum's files for replication with other regions.",
         footer = {
             "",
-            "Makes the certificate by which its nodes call the others, trusts their servers and their client CA, and adds the settings."
-                    + " Do it for each quorum. Repeated, it renews a certificate that is past half its life."
+            "Creates the certificate with which its nodes call other regions, trusts their servers and their client"
+                    + " CA, and adds the settings. Run it for each quorum. Running it again renews a certificate that"
+                    + " is past half its lifetime."
         })
 @IgnoredOptions({"--timeout", "--consistency", "--node", "--transport", "--verbose", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -35,7 +36,8 @@ final class LinkCommand implements Callable<Integer> {
     @Option(
             names = "--trust",
             paramLabel = "FILE|DIR",
-            description = "tls/ca.pem of another region's quorum, which is no secret, or its directory. Repeatable.")
+            description =
+                    "tls/ca.pem of another region's quorum (not a secret), or that quorum's directory. Repeatable.")
     List<Path> trust = List.of();
 
     @Override
@@ -58,10 +60,10 @@ final class LinkCommand implements Callable<Integer> {
         }
         out.println("Written in " + layout.directory() + ":");
         changed.forEach(file -> out.println("  " + layout.directory().relativize(file)));
-        out.println("Bring them to the nodes' hosts, and restart the nodes that run.");
+        out.println("Copy them to the nodes' hosts, and restart the running nodes.");
         if (changed.contains(layout.tls("ca.pem"))) {
             out.println("Clients need the new tls/ca.pem to follow a failover.");
-            out.println("Join tokens name the old one: issue those that are still needed anew.");
+            out.println("Existing join tokens refer to the old one: reissue those that are still needed.");
         }
         return 0;
     }

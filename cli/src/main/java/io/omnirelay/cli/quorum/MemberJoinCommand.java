@@ -30,15 +30,17 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "join",
         description = {
-            "Makes the files of a new member on its host, by a token of: mesh bootstrap issue-token --member NODE.",
-            "Its private key is made here and stays here. The token is sent to no server but one of the quorum that"
+            "Creates the files of a new member on its host, using a token from: mesh bootstrap issue-token --member"
+                    + " NODE.",
+            "Its private key is generated here and stays here. The token is sent only to a server of the quorum that"
                     + " issued it."
         },
         footer = {
             "",
             "The token is read from --token-file, from the environment variable OMNIRELAY_JOIN_TOKEN, or from --token.",
-            "It makes nobody a member: start the node, and have an administrator add it. The command prints both.",
-            "What was cut off goes on where it stopped when the same is typed again; the token is used once."
+            "It does not add the member: start the node, and have an administrator add it. The command prints both"
+                    + " steps.",
+            "If it is interrupted, run the same command again to resume; the token is used only once."
         })
 @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent, the parameter and the mixin are set by picocli.
@@ -49,7 +51,8 @@ final class MemberJoinCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;
 
-    @Parameters(paramLabel = "NODE", description = "The new member's id, as the token was issued for.")
+    @Parameters(paramLabel = "NODE", description =
+            "The new member's id, which must be the one that the token was issued for.")
     String node;
 
     @Mixin
@@ -58,7 +61,7 @@ final class MemberJoinCommand implements Callable<Integer> {
     @Option(
             names = "--host",
             paramLabel = "HOST",
-            description = "Where it listens and is reached: one of those that the token names. Default: the first.")
+            description = "The host on which it listens and is reached: one of those in the token. Default: the first.")
     @Nullable
     String host;
 
@@ -78,7 +81,7 @@ final class MemberJoinCommand implements Callable<Integer> {
                 streams.out()
                         .println(
                                 node + " has its files in " + quorum.newLayout().directory() + " already");
-                tell(streams, files.spec());
+                printNextSteps(streams, files.spec());
             }
             return 0;
         }
@@ -97,7 +100,7 @@ final class MemberJoinCommand implements Callable<Integer> {
                                 + Timestamps.toString(
                                         identity.answer().getCertificate().getExpiresAt())
                                 + "; files in " + quorum.newLayout().directory());
-                tell(streams, spec);
+                printNextSteps(streams, spec);
             }
         }
         return 0;
@@ -120,12 +123,12 @@ final class MemberJoinCommand implements Callable<Integer> {
         if (!hosts.contains(chosen) && !LOOPBACK.contains(chosen)) {
             throw invalid(
                     "--host: '" + chosen + "' is not in the certificate of " + node,
-                    "Type the same with one of " + hosts + "; the certificate is not lost.");
+                    "Repeat the command with one of " + hosts + "; the certificate is not lost.");
         }
         return chosen;
     }
 
-    private void tell(Streams streams, NodeSpec spec) {
+    private void printNextSteps(Streams streams, NodeSpec spec) {
         Layout layout = quorum.newLayout();
         streams.out().println("start it here:               omnirelay server run --config " + layout.config(node));
         streams.out()
@@ -135,10 +138,10 @@ final class MemberJoinCommand implements Callable<Integer> {
 
     private void check() {
         if (!node.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw invalid("NODE: '" + node + "' is no node id", "Give 1–63 of A–Z a–z 0–9 . _ -.");
+            throw invalid("NODE: '" + node + "' is not a valid node id", "Give 1–63 of A–Z a–z 0–9 . _ -.");
         }
         if (basePort < 1 || basePort > BASE_PORT_MAX) {
-            throw invalid("--base-port: " + basePort + " does not fit", "Give 1 to " + BASE_PORT_MAX + ".");
+            throw invalid("--base-port: " + basePort + " is out of range", "Give 1 to " + BASE_PORT_MAX + ".");
         }
     }
 

@@ -86,7 +86,7 @@ final class MembersCommand {
         }
     }
 
-    @Command(description = "Shows the members and how far each has the log.")
+    @Command(description = "Shows the members and their positions in the Raft log.")
     int list() {
         try (Session session = quorum.session()) {
             ListQuorumMembersResponse response = listed(session);
@@ -99,7 +99,7 @@ final class MembersCommand {
                     response.getMembersList().forEach(printer::add);
                     printer.finish();
                     if (!response.getChange().getKind().isEmpty()) {
-                        streams.out().println(told(response.getChange()));
+                        streams.out().println(describe(response.getChange()));
                     }
                 }
             }
@@ -109,7 +109,7 @@ final class MembersCommand {
 
     @Command(
             description = "Adds a running node that waits with node.initial-state: join; returns when it votes.",
-            footer = {"", "It is brought up to date first, without a vote. Its id must never have been a member's."})
+            footer = {"", "It first catches up without a vote. Its id must not be that of a current or former member."})
     int add(
             @Parameters(paramLabel = "NODE", description = "The new node's id.") String node,
             @Mixin Where where,
@@ -130,13 +130,14 @@ final class MembersCommand {
         }
     }
 
-    @Command(description = "Removes a member for ever; its process stops. The leader must hand over first.")
+    @Command(description =
+            "Removes a member permanently; its process stops. A leader must transfer its leadership first.")
     int remove(
             @Parameters(paramLabel = "NODE", description = "The member's id.") String node,
             @Mixin Why why,
             @Option(
                             names = {"-y", "--yes"},
-                            description = "Do not ask.")
+                            description = "Do not ask for confirmation.")
                     boolean yes) {
         requireYes(yes, "remove " + node);
         try (Session session = quorum.session()) {
@@ -159,7 +160,7 @@ final class MembersCommand {
             @Mixin Why why,
             @Option(
                             names = {"-y", "--yes"},
-                            description = "Do not ask.")
+                            description = "Do not ask for confirmation.")
                     boolean yes) {
         requireYes(yes, "replace " + replaced);
         try (Session session = quorum.session()) {
@@ -182,7 +183,7 @@ final class MembersCommand {
     private static void requireYes(boolean yes, String what) {
         if (!yes) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "not confirmed: " + what, "A removal is for ever: confirm with --yes.");
+                    ErrorCode.INVALID_REQUEST, "not confirmed: " + what, "A removal is permanent: confirm with --yes.");
         }
     }
 
@@ -201,7 +202,7 @@ final class MembersCommand {
         switch (format) {
             case JSON -> streams.out().println(Json.of(change));
             case YAML -> streams.out().print(Json.yamlOf(change));
-            case TABLE -> streams.out().println(told(change));
+            case TABLE -> streams.out().println(describe(change));
         }
         return change.getPhase().equals("failed") ? ErrorCode.PRECONDITION_FAILED.exitCode() : 0;
     }
@@ -216,7 +217,7 @@ final class MembersCommand {
         }
     }
 
-    private static String told(QuorumChange change) {
+    private static String describe(QuorumChange change) {
         return change.getKind() + " " + change.getNode()
                 + (change.getReplaced().isEmpty() ? "" : " for " + change.getReplaced()) + ": " + change.getPhase()
                 + (change.getError().isEmpty() ? "" : ": " + Visible.line(change.getError()));
@@ -233,7 +234,8 @@ final class MembersCommand {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED, "interrupted", "the change goes on: omnirelay quorum members list", e);
+                    ErrorCode.DEADLINE_EXCEEDED, "interrupted",
+                            "the change continues in the background: omnirelay quorum members list", e);
         }
     }
 }

@@ -143,7 +143,10 @@ public final class QuorumCommand {
         return Session.ofOneRegion(global, streams, layout.clientYaml());
     }
 
-    /** Makes it the one that was started last. A failure to write this down is only noted: the quorum runs. */
+    /**
+     * Records it as the quorum that was started last. A failure to do so only prints a note, because the quorum is
+     * running.
+     */
     void remember(Layout layout) {
         // A region that is started again stays one of several.
         Path context = LocalRegions.around(layout.directory())

@@ -70,7 +70,8 @@ final class RecoverCommand implements Callable<Integer> {
             description = "A member's data directory, a backup, or a directory of backups. - is standard input.")
     Path from;
 
-    @Option(names = "--history", paramLabel = "ID", description = "Of a directory of backups. Default: the newest.")
+    @Option(names = "--history", paramLabel = "ID", description =
+            "The backup to use from a directory of backups. Default: the newest.")
     @Nullable
     String history;
 
@@ -86,14 +87,15 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--shared-host",
             paramLabel = "HOST",
             split = ",",
-            description = "A name that leads to any node. Default: those in a former node's certificate.")
+            description = "A name that resolves to any node. Default: those in a former node's certificate.")
     List<String> sharedHosts = List.of();
 
     @Option(names = "--nodes", paramLabel = "N", description = "Instead of --host: 1, 3, 5 or 7 nodes on this machine.")
     @Nullable
     Integer nodes;
 
-    @Option(names = "--base-port", paramLabel = "PORT", description = "Default: that of the first node in client.yaml.")
+    @Option(names = "--base-port", paramLabel = "PORT", description =
+            "Base port of the new nodes. Default: that of the first node in client.yaml.")
     @Nullable
     Integer basePort;
 
@@ -108,7 +110,8 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--no-start", description = "Start no node.")
     boolean noStart;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description = "As in quorum up. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--wait", paramLabel = "SECONDS", description =
+            "How long to wait until all nodes are ready. Default: ${DEFAULT-VALUE}.")
     int waitSeconds = 120;
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
@@ -192,7 +195,7 @@ final class RecoverCommand implements Callable<Integer> {
     private List<Endpoint> members(List<Endpoint> former) {
         if (hosts != null && nodes != null) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--nodes does not go with --host", "Give one of them.");
+                    ErrorCode.INVALID_REQUEST, "--nodes cannot be combined with --host", "Give one of them.");
         }
         int formerPort = former.isEmpty()
                 ? UpCommand.BASE_PORT_DEFAULT

@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Tells the operator what a recovery keeps and what it may lose, before anything is replaced. */
+/** Shows the operator what a recovery keeps and what it may lose, before anything is replaced. */
 final class RecoveryNotice {
     private RecoveryNotice() {}
 

@@ -19,7 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 
-/** Finds the regions that {@code quorum up} means, and makes what is missing of their files. */
+/** Finds the regions that {@code quorum up} refers to, and creates their missing files. */
 record RegionFiles(UpCommand up) {
     private static final int REGIONS_MAX = 9;
     private static final int PORTS_APART = 100;
@@ -60,8 +60,9 @@ record RegionFiles(UpCommand up) {
                 || !names.stream().allMatch(name -> name.matches(LocalRegions.NAME))) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    "--regions: '" + String.join(",", names) + "' does not fit",
-                    "Give 2 to " + REGIONS_MAX + " different names of small letters, digits and dashes: eu,us,ap.");
+                    "--regions: '" + String.join(",", names) + "' is not valid",
+                    "Give 2 to " + REGIONS_MAX
+                            + " different names of lower-case letters, digits and dashes: eu,us,ap.");
         }
         LocalRegions regions = new LocalRegions(
                 layout.directory(),

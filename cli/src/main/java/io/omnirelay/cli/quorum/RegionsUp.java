@@ -75,7 +75,7 @@ final class RegionsUp {
                     join();
                     SecretFiles.write(joined, "");
                 }
-                tell();
+                printReady();
             }
         } finally {
             for (QuorumLock lock : locks) {
@@ -169,7 +169,7 @@ final class RegionsUp {
                         .build());
     }
 
-    private void tell() throws IOException {
+    private void printReady() throws IOException {
         Map<String, RegionRole> roles = new LinkedHashMap<>();
         FailoverEpoch newest = FailoverEpoch.getDefaultInstance();
         for (String name : nodes.keySet()) {

@@ -10,17 +10,18 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum restart}. */
 @Command(
         name = "restart",
-        description = "Restarts the members one after the other, the leader last, or only the one of --node.",
+        description = "Restarts the members one at a time, the leader last, or only the one named by --node.",
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
-            "0:All that were to be restarted serve again.",
+            "0:All restarted members are serving again.",
             "1:A member did not come back; the next ones were not touched.",
-            "6:A member was not restarted, because another one does not serve.",
+            "6:A member was not restarted, because another one is not serving.",
             "9:No member answers."
         },
         footer = {
             "",
-            "Each hands over first if it leads, and must have caught up before the next one stops. Clients go on.",
+            "A leader first transfers its leadership, and each member must catch up before the next one stops. Clients"
+                    + " keep working.",
             "A member that is down is started."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.

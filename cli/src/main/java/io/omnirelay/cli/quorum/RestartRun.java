@@ -42,7 +42,7 @@ final class RestartRun {
     }
 
     /**
-     * @param then tells people what follows
+     * @param then the next steps, printed for people
      * @return the exit code
      */
     int run(Consumer<QuorumView> then) throws IOException {
@@ -104,7 +104,9 @@ final class RestartRun {
     private void howToGoOn(RollingRestart restart) {
         if (restart.hasBegun()) {
             streams.err()
-                    .println("The run has ended before its time. To go on, repeat the command with --since " + begun);
+                    .println(
+                            "The rolling restart stopped early. To resume it, repeat the command with --since "
+                            + begun);
         }
     }
 
@@ -115,8 +117,8 @@ final class RestartRun {
                         + endpoints.stream()
                                 .map(endpoint -> endpoint.node() + " on " + endpoint.host())
                                 .collect(Collectors.joining(", ")),
-                "Say how each is restarted: --exec 'ssh \"$OMNIRELAY_HOST\" sudo systemctl restart meshkit-registry'."
-                        + " Or do it yourself, the leader last, and go on only when omnirelay quorum status shows that all"
-                        + " are ready.");
+                "Specify how to restart each: --exec 'ssh \"$OMNIRELAY_HOST\" sudo systemctl restart"
+                        + " meshkit-registry'. Or do it yourself, the leader last, and continue only when omnirelay"
+                        + " quorum status shows that all are ready.");
     }
 }

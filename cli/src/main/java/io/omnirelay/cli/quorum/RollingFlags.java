@@ -13,8 +13,8 @@ final class RollingFlags {
     @Option(
             names = "--exec",
             paramLabel = "COMMAND",
-            description = "For members on hosts of their own: restart each by this, run by sh, with its host in"
-                    + " $$OMNIRELAY_HOST and its id in $$OMNIRELAY_NODE.")
+            description = "For members on their own hosts: the sh command that restarts each. It gets the member's"
+                    + " host in $$OMNIRELAY_HOST and its id in $$OMNIRELAY_NODE.")
     @Nullable
     String exec;
 
@@ -27,8 +27,8 @@ final class RollingFlags {
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description = "Leave those alone that have started since then: goes on with a run that has stopped. It has"
-                    + " said the time.")
+            description = "Skip members that have started since this time. Resumes an interrupted run, which printed"
+                    + " the time.")
     @Nullable
     String since;
 
@@ -36,14 +36,16 @@ final class RollingFlags {
         return Duration.ofSeconds(waitSeconds);
     }
 
-    /** @throws RegistryException INVALID_REQUEST if it is no time */
+    /**
+     * @throws RegistryException INVALID_REQUEST if it is not a valid time
+     */
     Instant begun(Instant now) {
         try {
             return since == null ? now : Instant.parse(since);
         } catch (DateTimeParseException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    "--since: '" + since + "' does not fit",
+                    "--since: '" + since + "' is not a valid time",
                     "Give a time such as 2026-12-18T20:15:30Z.",
                     e);
         }

@@ -11,7 +11,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code omnirelay quorum snapshot}. */
-@Command(name = "snapshot", description = "Has a node (--node, else any) take a snapshot and shorten its log.")
+@Command(name = "snapshot", description = "Makes a node (--node, or else any) take a snapshot and purge its Raft log.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
 final class SnapshotCommand implements Callable<Integer> {

@@ -29,7 +29,7 @@ import picocli.CommandLine.ParentCommand;
         exitCodeListHeading = "Exit code:%n",
         exitCodeList = {
             "0:A majority is ready and agrees on its leader.",
-            "9:It is not, or a restore keeps the registry closed."
+            "9:No majority is ready and agrees on a leader, or a restore is in progress."
         })
 @IgnoredOptions("--consistency")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -90,7 +90,7 @@ final class StatusCommand implements Callable<Integer> {
                 List.of(view.find(node)
                         .orElseThrow(() -> RegistryException.of(
                                 ErrorCode.INVALID_REQUEST,
-                                "--node: " + node + " is no member of the quorum",
+                                "--node: " + node + " is not a member of the quorum",
                                 "Give one of "
                                         + view.nodes().stream()
                                                 .map(QuorumView.Seen::node)

@@ -22,11 +22,11 @@ import picocli.CommandLine.Option;
 @Command(
         name = "top",
         description = {
-            "Shows in one screen how the quorum is, until Ctrl-C.",
-            "Where the output is no terminal, it is shown once."
+            "Shows the state of the quorum on one screen, until Ctrl-C.",
+            "If the output is not a terminal, the state is printed once."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:A majority is ready.", "9:It is not."})
+        exitCodeList = {"0:A majority is ready.", "9:No majority is ready."})
 @IgnoredOptions({"--consistency", "--node", "--json", "--output"})
 public final class TopCommand implements Callable<Integer> {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
@@ -35,7 +35,7 @@ public final class TopCommand implements Callable<Integer> {
     @Mixin
     GlobalOptions global = new GlobalOptions();
 
-    @Option(names = "--every", paramLabel = "TIME", description = "How often it is asked. Default: 1s.")
+    @Option(names = "--every", paramLabel = "TIME", description = "Refresh interval. Default: 1s.")
     String every = "1s";
 
     private final Streams streams;

@@ -21,11 +21,11 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a quorum tells about itself at one moment.
+ * What a quorum reports about itself at one moment.
  *
- * @param capacity by node; a node that does not answer, or may not tell, is missing
- * @param leases   of the leader; null if nobody tells
- * @param atNanos  when it was asked
+ * @param capacity by node; a node that does not answer, or refuses the call, is missing
+ * @param leases of the leader; null if no node reports them
+ * @param atNanos when the sample was taken
  */
 record TopSample(
         QuorumView view,
@@ -39,13 +39,13 @@ record TopSample(
         Map<String, GetCapacityResponse> capacity = new TreeMap<>();
         for (Seen seen : view.nodes()) {
             if (seen.status() != null && seen.named()) {
-                GetCapacityResponse told = ask(
+                GetCapacityResponse response = ask(
                         client,
                         QuorumServiceGrpc.getGetCapacityMethod(),
                         GetCapacityRequest.getDefaultInstance(),
                         new CallSettings(limit, seen.node(), false));
-                if (told != null) {
-                    capacity.put(seen.node(), told);
+                if (response != null) {
+                    capacity.put(seen.node(), response);
                 }
             }
         }

@@ -49,9 +49,9 @@ record TopView(TopSample now, @Nullable TopSample before) {
             .number(
                     "CALLS",
                     node -> node.capacity(
-                            told -> Long.toString(told.getAdmission().getCalls())))
-            .number("WATCHES", node -> node.capacity(told -> Long.toString(told.getWatches())))
-            .text("DATA", node -> node.capacity(told -> Quantity.bytes(told.getDataBytes())))
+                            report -> Long.toString(report.getAdmission().getCalls())))
+            .number("WATCHES", node -> node.capacity(report -> Long.toString(report.getWatches())))
+            .text("DATA", node -> node.capacity(report -> Quantity.bytes(report.getDataBytes())))
             .text("FREE", node -> node.status(status -> Quantity.bytes(status.getDiskFreeBytes())))
             .text("UPTIME", node -> node.status(status -> Names.of(status.getUptime())))
             .text("VERSION", node -> node.status(GetQuorumStatusResponse::getVersion))
@@ -82,13 +82,13 @@ record TopView(TopSample now, @Nullable TopSample before) {
     }
 
     private String records() {
-        GetCapacityResponse told = now.capacity().get(now.view().leader());
-        if (told == null) {
+        GetCapacityResponse report = now.capacity().get(now.view().leader());
+        if (report == null) {
             return "records: not known";
         }
         StringBuilder text = new StringBuilder("records:");
         String separator = " ";
-        for (RecordCapacity kind : told.getRecordsList()) {
+        for (RecordCapacity kind : report.getRecordsList()) {
             if (List.of("peer", "cluster", "shard", "worker", "config").contains(kind.getKind())) {
                 text.append(separator).append(kind.getRecords()).append(' ').append(plural(kind.getKind()));
                 separator = ", ";
@@ -102,13 +102,13 @@ record TopView(TopSample now, @Nullable TopSample before) {
     }
 
     private String leases() {
-        GetLeaseSummaryResponse told = now.leases();
-        if (told == null) {
+        GetLeaseSummaryResponse report = now.leases();
+        if (report == null) {
             return "leases: not known";
         }
-        return "leases: " + told.getAlive() + " alive, " + told.getSuspect() + " suspect"
-                + (told.getGuardEngaged()
-                        ? ", " + told.getHeld() + " HELD BY THE GUARD: omnirelay mesh leases status"
+        return "leases: " + report.getAlive() + " alive, " + report.getSuspect() + " suspect"
+                + (report.getGuardEngaged()
+                        ? ", " + report.getHeld() + " HELD BY THE GUARD: omnirelay mesh leases status"
                         : "");
     }
 

@@ -36,7 +36,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "train",
         hidden = true,
-        description = "Makes starts of the server and of this command faster, until its jars or the JDK change.")
+        description = "Speeds up the start of the server and of this command, until the jars or the JDK change.")
 @IgnoredOptions({
     "--context",
     "--timeout",
@@ -53,7 +53,7 @@ final class TrainCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;
 
-    @Option(names = "--if-stale", description = "Do nothing if the caches fit the jars and the JDK.")
+    @Option(names = "--if-stale", description = "Do nothing if the caches match the jars and the JDK.")
     boolean ifStale;
 
     @Override

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code omnirelay quorum transfer-leadership}. */
-@Command(name = "transfer-leadership", description = "Has another node lead.")
+@Command(name = "transfer-leadership", description = "Transfers the Raft leadership to another node.")
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 @IgnoredOptions("--consistency")
 final class TransferLeadershipCommand implements Callable<Integer> {
@@ -24,7 +24,7 @@ final class TransferLeadershipCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "NODE",
             defaultValue = "",
-            description = "The node that shall lead. Default: any other that is up to date.")
+            description = "The new leader. Default: any other node that is up to date.")
     String target;
 
     @Override

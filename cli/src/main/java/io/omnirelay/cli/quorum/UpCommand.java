@@ -37,7 +37,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum up}. */
 @Command(
         name = "up",
-        description = "Starts a quorum on this machine; makes it first if there is none.",
+        description = "Starts a quorum on this machine, and first creates it if there is none.",
         exitCodeListHeading = "%nExit code:%n",
         exitCodeList = {
             "0:All nodes are ready.",
@@ -47,9 +47,9 @@ import picocli.CommandLine.ParentCommand;
         footer = {
             "",
             "Node N listens on base+(N-1)*10 (HTTPS), +1 (gRPC), +2 (Raft), +3 (node to node).",
-            "Only nodes that do not run are started; one that was removed from the quorum is not.",
-            "No node that has begun is stopped because another fails or time runs out: type the same again when",
-            "the cause is mended. One that has lost its data fetches it from the others: give it time with --wait."
+            "Only nodes that are not running are started; one that was removed from the quorum is not.",
+            "A started node keeps running if another fails or the wait times out: fix the cause and repeat",
+            "the command. A node that has lost its data fetches it from the others: give it time with --wait."
         })
 @IgnoredOptions({"--timeout", "--consistency", "--node"})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -60,11 +60,11 @@ final class UpCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;
 
-    @Option(names = "--base-port", paramLabel = "PORT", description = "Of a new quorum. Default: 9440.")
+    @Option(names = "--base-port", paramLabel = "PORT", description = "Base port of a new quorum. Default: 9440.")
     @Nullable
     Integer basePort;
 
-    @Option(names = "--nodes", paramLabel = "N", description = "Of a new quorum: 1, 3, 5 or 7. Default: 3.")
+    @Option(names = "--nodes", paramLabel = "N", description = "Size of a new quorum: 1, 3, 5 or 7. Default: 3.")
     @Nullable
     Integer nodes;
 
@@ -73,11 +73,13 @@ final class UpCommand implements Callable<Integer> {
             paramLabel = "NAME",
             split = ",",
             description =
-                    "A quorum for each, in DIR/NAME and with ports 100 apart; the first is the primary, the others follow it. Default DIR: ~/.omnirelay/regions.")
+                    "Start a quorum for each region, in DIR/NAME and with ports 100 apart; the first is the primary,"
+                            + " the others follow it. Default DIR: ~/.omnirelay/regions.")
     @Nullable
     List<String> regions;
 
-    @Option(names = "--chaos", description = "Of a new quorum: it allows experiments, and writes a canary for probes.")
+    @Option(names = "--chaos", description =
+            "For a new quorum: allow chaos experiments, and write a canary for probes.")
     boolean chaos;
 
     @Option(
@@ -85,7 +87,8 @@ final class UpCommand implements Callable<Integer> {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "Return when the quorum is ready (default); --no-detach stays, and Ctrl-C stops it.")
+            description = "Return when the quorum is ready (default); --no-detach stays in the foreground until Ctrl-C"
+                    + " stops the quorum.")
     boolean detach;
 
     @Option(
@@ -108,7 +111,7 @@ final class UpCommand implements Callable<Integer> {
         if (isNew) {
             create(layout, report.text());
         } else if (chaos) {
-            quorum.streams().err().println("note: --chaos changes no quorum that exists; see chaos.enabled");
+            quorum.streams().err().println("note: --chaos has no effect on an existing quorum; see chaos.enabled");
         }
         List<Endpoint> endpoints = ClientContext.load(layout.clientYaml()).endpoints();
         if (!isAsked(endpoints)) {
@@ -169,7 +172,7 @@ final class UpCommand implements Callable<Integer> {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     layout.directory() + " holds a member that joined a quorum: " + joined.get(0),
-                    "Start it by its service, or: omnirelay server run --config " + layout.config(joined.get(0)));
+                    "Start it with its service, or: omnirelay server run --config " + layout.config(joined.get(0)));
         }
         QuorumFiles.checkUsable(layout);
         List<NodeSpec> specs = NodeSpec.plan(count, base);
@@ -196,15 +199,16 @@ final class UpCommand implements Callable<Integer> {
     static void check(int count, int base) {
         if (count != 1 && count != 3 && count != 5 && count != 7) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--nodes: " + count + " does not fit", "Give 1, 3, 5 or 7.");
+                    ErrorCode.INVALID_REQUEST, "--nodes: " + count
+                            + " is not a valid quorum size", "Give 1, 3, 5 or 7.");
         }
         if (base < 1) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--base-port: " + base + " does not fit", "Give 1 to 65000.");
+                    ErrorCode.INVALID_REQUEST, "--base-port: " + base + " is out of range", "Give 1 to 65000.");
         }
     }
 
-    /** Writes down what later commands must know of this start. */
+    /** Records what later commands need to know about this start. */
     void note(Layout layout, Outcome outcome) throws IOException {
         NodeMarks marks = new NodeMarks(layout);
         marks.made(outcome.nodes(fate -> fate.answers() || marks.hasData(fate.node())), marks.nodes());

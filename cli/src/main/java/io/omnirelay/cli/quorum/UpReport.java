@@ -130,20 +130,21 @@ record UpReport(Layout layout, String up, boolean isNew, Format format, Streams 
         List<String> running = outcome.nodes(StartupState::runs);
         String rest;
         if (running.isEmpty()) {
-            rest = "No node runs.";
+            rest = "No node is running.";
         } else if (outcome.serves()) {
-            rest = "The quorum serves, by " + String.join(", ", outcome.nodes(fate -> fate.state() == State.READY))
+            rest = "The quorum is served by " + String.join(", ", outcome.nodes(fate -> fate.state() == State.READY))
                     + ".";
         } else {
-            rest = String.join(", ", running) + " run" + (running.size() == 1 ? "s" : "") + " on, and serve"
-                    + (running.size() == 1 ? "s" : "") + " when " + outcome.majority() + " of " + outcome.voters()
-                    + " members do.";
+            rest = String.join(", ", running) + " keep" + (running.size() == 1 ? "s" : "") + " running, and start"
+                    + (running.size() == 1 ? "s" : "")
+                            + " serving when " + outcome.majority() + " of " + outcome.voters()
+                    + " members are up.";
         }
         if (!failed.isEmpty()) {
-            return rest + " When the cause is mended: " + up;
+            return rest + " After fixing the cause: " + up;
         }
         return outcome.nodes(fate -> fate.state() == State.NOT_BEGUN).isEmpty()
-                ? rest + " See how it goes: omnirelay quorum status"
+                ? rest + " Check the progress: omnirelay quorum status"
                 : rest + " Allow more time with --wait: " + up;
     }
 }

@@ -19,13 +19,14 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay quorum upgrade}. */
 @Command(
         name = "upgrade",
-        description = "Restarts the members one after the other with the version of this command.",
+        description = "Restarts the members one at a time with the version of this command.",
         synopsisSubcommandLabel = "[COMMAND]",
         addMethodSubcommands = false,
         footer = {
             "",
-            "As quorum restart does; clients go on. Members on hosts of their own get the version that is installed there.",
-            "Days later, when none has to go back: omnirelay quorum upgrade finalize"
+            "Works like quorum restart; clients keep working. Members on their own hosts get the version that is"
+                    + " installed there.",
+            "Days later, once no rollback is needed: omnirelay quorum upgrade finalize"
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
@@ -44,19 +45,19 @@ final class UpgradeCommand implements Callable<Integer> {
 
     @Command(
             name = "finalize",
-            description = "Raises the quorum's feature level to what every member can do.",
+            description = "Raises the quorum's feature level to the highest that every member supports.",
             footer = {
                 "",
-                "Until then any member can go back to the version before, and what is new answers that the upgrade is"
-                        + " not finalized. From then on none can go back."
+                "Until then, any member can be rolled back to the previous version, and new features answer that the"
+                        + " upgrade is not finalized. Afterwards, no member can be rolled back."
             })
     int finish(
             @Mixin MembersCommand.Why why,
-            @Option(names = "--dry-run", description = "Only says whether every member is ready for it.")
+            @Option(names = "--dry-run", description = "Only check whether every member is ready for it.")
                     boolean dryRun,
             @Option(
                             names = {"-y", "--yes"},
-                            description = "Do not ask.")
+                            description = "Do not ask for confirmation.")
                     boolean yes) {
         if (!yes && !dryRun) {
             throw RegistryException.of(
@@ -74,13 +75,13 @@ final class UpgradeCommand implements Callable<Integer> {
             switch (quorum.global().format()) {
                 case JSON -> streams.out().println(Json.of(response));
                 case YAML -> streams.out().print(Json.yamlOf(response));
-                case TABLE -> streams.out().println(told(response, dryRun));
+                case TABLE -> streams.out().println(describe(response, dryRun));
             }
         }
         return 0;
     }
 
-    private static String told(FinalizeUpgradeResponse response, boolean dryRun) {
+    private static String describe(FinalizeUpgradeResponse response, boolean dryRun) {
         String level = "feature level " + response.getFeatureLevel();
         if (response.getFeatureLevel() == response.getFormerFeatureLevel()) {
             return level + ": there is nothing to finalize";

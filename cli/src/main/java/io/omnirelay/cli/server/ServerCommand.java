@@ -59,8 +59,8 @@ public final class ServerCommand {
 
     @Command(
             description = {
-                "Lists how the nodes (or --node) have taken changes of their configuration files, the newest first,"
-                        + " and the settings that wait for a restart."
+                "Lists the configuration reloads of the nodes (or --node), newest first, and the settings that need a"
+                        + " restart."
             })
     int reloads() {
         return new EveryNode(global, streams)
@@ -72,8 +72,8 @@ public final class ServerCommand {
 
     @Command(
             description = {
-                "Has the nodes (or --node) read their configuration files at once. A node whose file is not valid keeps"
-                        + " its settings, and says why."
+                "Makes the nodes (or --node) reload their configuration files now. A node whose file is invalid keeps"
+                        + " its settings, and reports why."
             })
     int reload() {
         return new EveryNode(global, streams)
@@ -104,7 +104,7 @@ public final class ServerCommand {
                 .filter(node -> node.getWaitingCount() > 0)
                 .forEach(node -> streams.out()
                         .println(Visible.line(
-                                node.getNode() + " waits for a restart with " + changes(node.getWaitingList()))));
+                                node.getNode() + " needs a restart to apply " + changes(node.getWaitingList()))));
     }
 
     private static String settings(SettingsReload reload) {

@@ -1,4 +1,4 @@
-/** Commands on single nodes of a registry that run. */
+/** Commands that act on individual running nodes. */
 @NullMarked
 package io.omnirelay.cli.server;
 

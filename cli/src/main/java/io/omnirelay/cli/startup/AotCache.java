@@ -19,14 +19,14 @@ import java.util.stream.Stream;
  * description of the sources is written beside each complete cache, and a cache is used only while its sources match. A
  * stale cache costs time, nothing else. The JVM checks its own version and flags.
  *
- * @param file    the cache; may be missing
- * @param sources the JDK and jars of now
+ * @param file the cache; may be missing
+ * @param sources the current JDK and jars
  */
 public record AotCache(Path file, AotSources sources) {
     /** Environment variable; {@code off} disables the cache. */
     public static final String VARIABLE = "OMNIRELAY_AOT";
 
-    /** A cache that does not fit is no concern of the user's. */
+    /** The user need not be warned about a cache that does not match. */
     private static final List<String> QUIET = List.of("-Xlog:aot=off", "-Xlog:cds=off");
 
     /** JVM flags to use the cache; none if it is missing, or was made from other jars or another JDK. */
@@ -44,7 +44,7 @@ public record AotCache(Path file, AotSources sources) {
         return "-Djava.library.path=" + nativeLibraries();
     }
 
-    /** Whether it is there, and made from the JDK and jars of now. */
+    /** Whether the cache exists, and was made from the current JDK and jars. */
     public boolean isCurrent() {
         try {
             return Files.isRegularFile(file)
@@ -85,7 +85,7 @@ public record AotCache(Path file, AotSources sources) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "the jars in " + sources.library() + " changed while a cache of them was made",
-                    "Starts work without the caches, only slower.");
+                    "Everything works without the caches, but starts more slowly.");
         }
         Files.move(fresh(), file, StandardCopyOption.ATOMIC_MOVE);
         Path text = beside(".made-of" + own());

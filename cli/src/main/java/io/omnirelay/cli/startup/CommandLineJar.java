@@ -76,7 +76,8 @@ public final class CommandLineJar {
                 jar.setLevel(Deflater.BEST_SPEED);
                 write(library, jar);
             }
-            // A cache fits only while its jar keeps its time, and a package gives all its files one.
+            // A cache is valid only while its jar keeps its modification time, and a package gives all its files the
+            // same one.
             Files.setLastModifiedTime(fresh, Files.getLastModifiedTime(library));
             Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
         } finally {

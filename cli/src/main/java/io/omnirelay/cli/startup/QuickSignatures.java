@@ -24,9 +24,9 @@ import org.bouncycastle.math.ec.custom.sec.SecP256R1Curve;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies signatures on the curve P-256 by BouncyCastle. The JDK first computes a table that pays from some hundred
- * signatures on; a command verifies one or two, those of the server's certificate. All else is left to the JDK: other
- * curves, signing, and what a certificate has to fulfil.
+ * Verifies signatures on the curve P-256 with BouncyCastle. The JDK first computes a table that pays off only after
+ * some hundred signatures, whereas a command verifies one or two, those of the server's certificate. Everything else is
+ * left to the JDK: other curves, signing, and certificate validation.
  */
 public final class QuickSignatures extends Provider {
     private static final long serialVersionUID = 1;
@@ -69,7 +69,7 @@ public final class QuickSignatures extends Provider {
         @Override
         protected void engineInitVerify(PublicKey key) throws InvalidKeyException {
             if (!(key instanceof ECPublicKey own) || !isP256(own)) {
-                throw new InvalidKeyException("not of P-256");
+                throw new InvalidKeyException("not a P-256 key");
             }
             ECPoint point = own.getW();
             ECDSASigner fresh = new ECDSASigner();

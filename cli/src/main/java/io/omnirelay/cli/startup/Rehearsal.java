@@ -24,7 +24,7 @@ public final class Rehearsal {
         for (String command : COMMANDS) {
             String[] args = Stream.concat(Arrays.stream(command.split(" ")), Arrays.stream(options))
                     .toArray(String[]::new);
-            // One of them is refused, as happens to people too.
+            // One of them fails, so that the error path is recorded too.
             int unused = Main.run(args, streams, HeadStart.of(Arrays.asList(args), () -> Main.beQuiet(streams)));
         }
         streams.flush();

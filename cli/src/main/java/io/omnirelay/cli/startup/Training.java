@@ -89,7 +89,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
             await(recorded(commandLine), "the recorded commands");
         } finally {
             started.forEach(each -> each.node().find().ifPresent(ProcessHandle::destroy));
-            started.forEach(each -> awaitEnd(each.process(), "a node of the training"));
+            started.forEach(each -> awaitEnd(each.process(), "a training node"));
         }
         make(installation, server, NodeFlags.with(List.of()), sources);
         make(
@@ -112,7 +112,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
             boolean late = System.nanoTime() - deadlineNanos > 0;
             for (Started each : started) {
                 if (late || !each.process().isAlive()) {
-                    throw failed("a node of the training did not get ready:\n"
+                    throw failed("a training node did not become ready:\n"
                             + String.join("\n", each.node().lastWords()));
                 }
             }
@@ -148,7 +148,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
                 .start();
         awaitEnd(process, what);
         if (process.exitValue() != 0) {
-            throw failed(what + " ended with exit code " + process.exitValue() + ":\n"
+            throw failed(what + " exited with code " + process.exitValue() + ":\n"
                     + Files.readString(output, StandardCharsets.UTF_8));
         }
     }
@@ -157,7 +157,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
         try {
             if (!process.waitFor(LIMIT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly();
-                throw failed(what + " did not end within " + LIMIT.toSeconds() + " s");
+                throw failed(what + " did not finish within " + LIMIT.toSeconds() + " s");
             }
         } catch (InterruptedException e) {
             process.destroyForcibly();
@@ -181,6 +181,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
     }
 
     private static RegistryException failed(String what) {
-        return RegistryException.of(ErrorCode.INTERNAL, what, "Starts work without the caches, only slower.");
+        return RegistryException.of(ErrorCode.INTERNAL, what,
+                "Everything works without the caches, but starts more slowly.");
     }
 }

@@ -22,11 +22,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What a mesh asks of a node every day, as leader and as follower. The JVM compiles early only what it compiled in the
- * training, so every path is taken more than {@link Training#CALLS_TO_COMPILE} times.
+ * Makes the calls that a node usually serves, as leader and as follower. The JVM compiles early only what it compiled
+ * in the training, so every path is taken more than {@link Training#CALLS_TO_COMPILE} times.
  *
  * @param recorded the node whose JVM records
- * @param other    another member
+ * @param other another member
  */
 record TrainingCalls(ClientContext context, String recorded, String other, Duration limit) {
     private static final int ROUNDS = Training.CALLS_TO_COMPILE / 2 + 4;

@@ -38,7 +38,7 @@ class ChaosCommandTest {
     }
 
     @Test
-    void shippedScenarios_areClean_andHurtNoQuorumUnconfirmed() {
+    void shippedScenarios_areClean_andAffectNoQuorumUnconfirmed() {
         assertThat(run("chaos", "list", SHIPPED).out()).contains("leader-lost");
         assertThat(run("chaos", "run", SHIPPED, "--context", "mine").err()).contains("not confirmed");
         assertThat(run("chaos", "run", SHIPPED, "--only", "life").err()).contains("no scenario has the id or tag life");
@@ -59,7 +59,7 @@ class ChaosCommandTest {
                         "no nemesis 'kil'",
                         "kil needs a duration",
                         "no checker watch",
-                        "b is no earlier",
+                        "b is not an earlier",
                         "loss needs a percent",
                         "only a minority",
                         "all experiments");

@@ -93,8 +93,8 @@ class MachineTest {
 
     @ParameterizedTest
     @CsvSource({"yes, WELL", "no, WARNING", "'', UNKNOWN"})
-    void clock(String told, Result result) {
-        assertThat(MachineChecks.clock(told).result()).isEqualTo(result);
+    void clock(String reported, Result result) {
+        assertThat(MachineChecks.clock(reported).result()).isEqualTo(result);
     }
 
     private static List<String> dangerous(String settings, boolean hasData) {

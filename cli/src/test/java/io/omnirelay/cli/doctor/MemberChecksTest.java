@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What three members tell, and what is found in it. */
+/** What three members report, and the resulting findings. */
 class MemberChecksTest {
     private static final Instant NOW = Instant.parse("2027-01-01T00:00:00Z");
     private static final Duration ROUND_TRIP = Duration.ofMillis(300);
@@ -88,7 +88,7 @@ class MemberChecksTest {
     }
 
     @Test
-    void lag_ofWhatIsUnderWay_isNone() {
+    void lag_ofEntriesInFlight_isNone() {
         assertThat(warnings(status().setAppliedIndex(49_000))).isEmpty();
         assertThat(warnings(status().setAppliedIndex(1)))
                 .singleElement()
@@ -133,11 +133,11 @@ class MemberChecksTest {
         assertThat(warnings(status().addCertificates(certificate("main", begin, Duration.ofDays(825)))))
                 .singleElement()
                 .asString()
-                .startsWith("node-2: its certificate for clients ends in 25 days");
+                .startsWith("node-2: its certificate for clients expires in 25 days");
         assertThat(warnings(status().addCertificates(certificate("main", begin, Duration.ofDays(798)))))
                 .singleElement()
                 .asString()
-                .contains("has ended 2 days ago");
+                .contains("expired 2 days ago");
         // Its node renews it after 54 to 65 days.
         assertThat(warnings(status().addCertificates(
                                 certificate("main", NOW.minus(Duration.ofDays(64)), Duration.ofDays(90)))))
@@ -162,13 +162,13 @@ class MemberChecksTest {
     }
 
     @Test
-    void authority_ofSeveralMembers_isToldOnce_halfAYearBefore() {
+    void authority_ofSeveralMembers_isReportedOnce_halfAYearBefore() {
         GetQuorumStatusResponse.Builder both =
                 status().addCertificates(certificate("ca", NOW.minus(Duration.ofDays(3_500)), Duration.ofDays(3_650)));
 
         assertThat(warnings(member(1, both, Duration.ZERO), member(2, both, Duration.ZERO)))
                 .singleElement()
                 .asString()
-                .startsWith("quorum: CN=a ends in 150 days");
+                .startsWith("quorum: CN=a expires in 150 days");
     }
 }

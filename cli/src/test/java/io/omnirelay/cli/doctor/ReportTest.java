@@ -30,17 +30,17 @@ class ReportTest {
     @Test
     void whatIsWrong_isFirst_andSaysWhyAndWhatHelps() {
         assertThat(printed(FINDINGS)).isEqualTo("""
-            TO SEE TO (1)
+            NEEDS ATTENTION (1)
               this machine, memory: only 100 MiB\\u001b[2J of 2.0 GiB available, which is
                 little for what runs
-                A node that runs out of memory is ended, by itself or by the system.
+                A node that runs out of memory exits, or is killed by the system.
                 Help: add memory:
                   a command that is longer than a line and must stay on one, so that it can be copied as it is
 
             NOT CHECKED (1)
               node-2, udp: it does not answer by TCP either
 
-            WELL (2)
+            OK (2)
               node-1, node-2, lag: up to date
             """);
     }

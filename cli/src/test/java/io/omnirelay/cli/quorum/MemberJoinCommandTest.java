@@ -33,9 +33,9 @@ class MemberJoinCommandTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "a/b|--server=h:1|NODE: 'a/b' is no node id",
+                "a/b|--server=h:1|NODE: 'a/b' is not a valid node id",
                 "node-4|--server=h|host:port",
-                "node-4|--base-port=65533|--base-port: 65533 does not fit",
+                "node-4|--base-port=65533|--base-port: 65533 is out of range",
                 "node-4|--token=mkj_x|that is no join token",
             })
     void join_badInput_isNamed(String node, String option, String message) {
@@ -55,7 +55,7 @@ class MemberJoinCommandTest {
         Cli.Result refused = join("node-4", "--server", "h:1");
 
         assertThat(refused.exitCode()).isEqualTo(6);
-        assertThat(refused.err()).contains("holds something that is no quorum");
+        assertThat(refused.err()).contains("is not empty and does not hold a quorum");
     }
 
     @Test

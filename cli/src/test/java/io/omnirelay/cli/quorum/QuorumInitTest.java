@@ -108,9 +108,9 @@ class QuorumInitTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "a,b|7000|2 hosts do not fit",
+                "a,b|7000|2 hosts are not a valid quorum size",
                 "a,b,a|7000|names a host twice",
-                "a b|7000|is no host",
+                "a b|7000|is not a valid host",
                 "a|0|--base-port: 0",
                 "a|65533|--base-port: 65533"
             })

@@ -126,7 +126,7 @@ class QuorumStatusTest {
         assertThat(rows(status)).containsExactly("node-1 ready", "node-4 down");
         assertThat(status.out()).contains("connection refused\n", "omnirelay server run --config FILE\n");
         assertThat(status("--json").out())
-                .contains("\"up\": false", "\"hint\": \"Start a node of another host or directory there: its service");
+                .contains("\"up\": false", "\"hint\": \"Start the node on its own host or from its own directory");
     }
 
     @Test
@@ -141,6 +141,6 @@ class QuorumStatusTest {
         assertThat(rows(status("--node", "node-4"))).containsExactly("node-4 ready");
         Cli.Result refused = status("--node", "node-3");
         assertThat(refused.exitCode()).isEqualTo(2);
-        assertThat(refused.err()).contains("node-3 is no member", "[node-1, node-4]");
+        assertThat(refused.err()).contains("node-3 is not a member", "[node-1, node-4]");
     }
 }

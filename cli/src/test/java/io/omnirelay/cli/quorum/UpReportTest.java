@@ -61,13 +61,14 @@ class UpReportTest {
     @Test
     void aFailure_is1_andSaysWhoServes() {
         StartupState ended =
-                new StartupState("node-3", State.ENDED, false, "node-3 ended with exit code 1:\n  it is so");
+                new StartupState("node-3", State.ENDED, false, "node-3 exited with code 1:\n  it is so");
 
         assertThat(print(Format.TABLE, true, ONE, TWO, ended)).isEqualTo(1);
         assertThat(err())
                 .isEqualTo(
-                        "error: INTERNAL: node-3 ended with exit code 1:\n  it is so\n"
-                                + "hint: The quorum serves, by node-1, node-2. When the cause is mended: omnirelay quorum up\n");
+                        "error: INTERNAL: node-3 exited with code 1:\n  it is so\n"
+                                + "hint: The quorum is served by node-1, node-2."
+                                + " After fixing the cause: omnirelay quorum up\n");
     }
 
     @Test
@@ -77,19 +78,21 @@ class UpReportTest {
         assertThat(print(Format.TABLE, true, ONE, TWO, coming)).isEqualTo(1);
         assertThat(err())
                 .isEqualTo("error: NOT_READY: after 9 s node-3 is not ready yet\n"
-                        + "hint: The quorum serves, by node-1, node-2. See how it goes: omnirelay quorum status\n");
+                        + "hint: The quorum is served by node-1, node-2."
+                        + " Check the progress: omnirelay quorum status\n");
     }
 
     @Test
     void noMajorityInTime_is9() {
         StartupState waits = new StartupState("node-1", State.COMING, true, "node-1 is not ready yet");
         StartupState slow =
-                new StartupState("node-2", State.NOT_BEGUN, false, "node-2 had not begun, and was stopped again");
+                new StartupState(
+                        "node-2", State.NOT_BEGUN, false, "node-2 had not begun to initialize, and was stopped");
 
         assertThat(print(Format.TABLE, false, waits, slow)).isEqualTo(9);
         assertThat(err())
                 .contains("error: NO_QUORUM: after 9 s node-1 is not ready yet\nnode-2 had not begun")
-                .contains("node-1 runs on, and serves when 2 of 3 members do.")
+                .contains("node-1 keeps running, and starts serving when 2 of 3 members are up.")
                 .endsWith("Allow more time with --wait: omnirelay quorum up\n");
     }
 

@@ -28,7 +28,7 @@ public record Layout(Path directory) {
     public static Path directoryOf(Path file) {
         Path directory = file.toAbsolutePath().getParent();
         if (directory == null) {
-            throw new IllegalArgumentException(file + " is in no directory");
+            throw new IllegalArgumentException(file + " has no parent directory");
         }
         return directory;
     }

@@ -52,7 +52,7 @@ public record LinkFiles(Layout layout) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST, file + " cannot be read: " + FileTrouble.reason(e), hint, e);
             }
-            // Its own come first; those after them are of the regions that it trusts.
+            // The quorum's own CAs come first, followed by those of the regions that it trusts.
             if (all.size() < 2
                     || !isRoot(all.get(0), QuorumAuthority.CLIENTS)
                     || !isRoot(all.get(1), QuorumAuthority.MEMBERS)) {

@@ -75,7 +75,7 @@ public record LostFiles(Layout layout) {
     static void copyShared(Path from, Path to) throws IOException {
         try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
-                // What begins with a dot belongs to the model's own certificate, once it has been renewed.
+                // Files that begin with a dot belong to the model's own certificate, once it has been renewed.
                 if (!file.getFileName().toString().matches("(server|raft)\\.(pem|key)|\\..*")) {
                     SecretFiles.write(to.resolve(file.getFileName()), Files.readString(file));
                 }
@@ -86,7 +86,7 @@ public record LostFiles(Layout layout) {
     private static String clusterId(String example) {
         Matcher cluster = CLUSTER.matcher(example);
         if (!cluster.find()) {
-            throw new IllegalStateException("the configuration has changed since it was looked at");
+            throw new IllegalStateException("the configuration has changed since it was read");
         }
         return cluster.group(1);
     }

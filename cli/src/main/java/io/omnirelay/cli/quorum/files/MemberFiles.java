@@ -88,7 +88,7 @@ public final class MemberFiles {
         return fresh;
     }
 
-    /** Called when the registry has refused for good: nothing was created with the request. */
+    /** Called when the registry has refused permanently: nothing was created with the request. */
     public void giveUp() throws IOException {
         Files.deleteIfExists(attemptFile(making));
         try {

@@ -37,7 +37,8 @@ public final class Ports {
             throw new RegistryException(ErrorDetail.newBuilder()
                     .setCode(IN_USE)
                     .setMessage("port " + String.join(", port ", taken) + " in use by another program")
-                    .setHint("End it, or make a quorum on other ports: omnirelay quorum up --base-port N --data DIR.")
+                    .setHint("Stop that program, or create a quorum on other ports: omnirelay quorum up --base-port N"
+                            + " --data DIR.")
                     .setApplied(ErrorDetail.Applied.APPLIED_NO)
                     .build());
         }

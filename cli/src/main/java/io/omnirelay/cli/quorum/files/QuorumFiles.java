@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 public final class QuorumFiles {
     static final Duration CA_VALIDITY = Duration.ofDays(3650);
-    /** Of certificates; members renew theirs before. */
+    /** The lifetime of certificates; members renew theirs before they expire. */
     static final Duration VALIDITY = Duration.ofDays(825);
 
     private static final int TOKEN_BYTES = 32;
@@ -75,7 +75,7 @@ public final class QuorumFiles {
         if (foreign) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    directory + " holds something that is no quorum",
+                    directory + " is not empty and does not hold a quorum",
                     "Name an empty or new directory with --data.");
         }
     }
@@ -89,7 +89,9 @@ public final class QuorumFiles {
         return create(layout, nodes, List.of());
     }
 
-    /** @param sharedHosts names that lead to any of the nodes */
+    /**
+     * @param sharedHosts names that resolve to any of the nodes
+     */
     public static String create(Layout layout, List<NodeSpec> nodes, List<String> sharedHosts) throws IOException {
         return create(layout, "local", nodes, sharedHosts);
     }
@@ -124,7 +126,7 @@ public final class QuorumFiles {
     /**
      * Moves files into a directory that exists.
      *
-     * @param last those by which it is seen that all are there, in this order
+     * @param last the files that mark the set as complete; moved last, in this order
      */
     static void moveInto(Path fresh, Path directory, List<Path> last) throws IOException {
         try (Stream<Path> files = Files.list(fresh)) {

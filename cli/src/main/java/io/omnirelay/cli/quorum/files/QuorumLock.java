@@ -23,13 +23,13 @@ public final class QuorumLock implements AutoCloseable {
             channel.close();
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "another command starts or restarts nodes in " + layout.directory(),
-                    "Wait for it to end.");
+                    "another command is starting or restarting nodes in " + layout.directory(),
+                    "Wait for it to finish.");
         }
         return new QuorumLock(channel);
     }
 
-    /** Gives the lock back, too. */
+    /** Closing the channel also releases the lock. */
     @Override
     public void close() throws IOException {
         channel.close();

@@ -27,7 +27,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** What this machine tells about the nodes whose files are in a quorum's directory, whether they run or not. */
+/** Checks the nodes whose files are in a quorum's directory on this machine, whether they are running or not. */
 public final class LocalChecks {
     private static final long FREE_BYTES_DEFAULT = 512L << 20;
     private static final long ELECTION_TIMEOUT_DEFAULT = 1_000;
@@ -71,7 +71,8 @@ public final class LocalChecks {
                 .map(Endpoint::node)
                 .filter(node -> !here.contains(node))
                 .forEach(node -> OF_THE_HOST.forEach(
-                        check -> findings.add(check.unknown(node, "only its host can tell: type the same there"))));
+                        check -> findings.add(check.unknown(node,
+                                "can be checked only on its host: run this command there"))));
         if (here.isEmpty() && !hosts.isEmpty()) {
             // This machine has no part in the quorum.
             return findings;
@@ -113,7 +114,7 @@ public final class LocalChecks {
         List<Integer> taken = Ports.taken(spec);
         findings.add(
                 taken.isEmpty()
-                        ? Check.PORTS.well(node.node(), "free for its start")
+                        ? Check.PORTS.well(node.node(), "its ports are free")
                         : Check.PORTS
                                 .warning(
                                         node.node(),
@@ -121,11 +122,11 @@ public final class LocalChecks {
                                                 + taken.stream()
                                                         .map(String::valueOf)
                                                         .collect(Collectors.joining(", port ")),
-                                        "end that program; this shows which it is")
+                                        "stop that program; this shows which it is")
                                 .with("ss -tulpn"));
     }
 
-    /** A running node tells of its certificates itself. */
+    /** A running node reports its certificates itself. */
     private void certificate(Local node, String endpoint, String setting) {
         Path file = layout.node(node.node()).resolve(node.settings().getOrDefault(setting, ""));
         findings.addAll(CertificateFiles.own(
@@ -133,8 +134,8 @@ public final class LocalChecks {
                 "its certificate for " + endpoint,
                 file,
                 Files.exists(layout.tls("raft-ca.key"))
-                        ? "start the node: it gets another then"
-                        : "start the node before that, so that it can renew it, or replace the file",
+                        ? "start the node: it then gets a new certificate"
+                        : "start the node before the certificate expires, so that it can renew it, or replace the file",
                 ""));
     }
 

@@ -7,7 +7,7 @@ import io.omnirelay.cli.Installation;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.Seen;
 import io.omnirelay.cli.output.FileTrouble;
-import io.omnirelay.cli.quorum.files.EndedCertificates;
+import io.omnirelay.cli.quorum.files.ExpiredCertificates;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.LostFiles;
 import io.omnirelay.cli.quorum.files.NodeMarks;
@@ -60,8 +60,8 @@ public final class LocalNode {
         if (nodes.isEmpty()) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "no node of the quorum in " + layout.directory() + " is of this machine",
-                    "Start each on its host: its service, or omnirelay server run --config FILE.");
+                    "no node of the quorum in " + layout.directory() + " is on this machine",
+                    "Start each on its host, with its service or with omnirelay server run --config FILE.");
         }
         return nodes;
     }
@@ -107,7 +107,10 @@ public final class LocalNode {
         return started == null ? process.find().isPresent() : started.isAlive();
     }
 
-    /** Starts it once, unless it runs or is no member. An error becomes its {@link #fate}; other nodes go on. */
+    /**
+     * Starts it once, unless it is running or is not a member. An error becomes its {@link #fate}; other nodes
+     * continue.
+     */
     public void startIfMissing(QuorumView view, Installation installation, Map<String, String> environment)
             throws IOException {
         if (tried) {
@@ -137,7 +140,7 @@ public final class LocalNode {
                 new LostFiles(layout).make(spec);
                 marks.made(List.of(node), marks.nodes());
             }
-            new EndedCertificates(layout).replace(node);
+            new ExpiredCertificates(layout).replace(node);
             started = process.start(installation, environment);
         } catch (IOException e) {
             failed = new StartupState(node, State.ENDED, false, node + " could not be started: " + FileTrouble.of(e));
@@ -158,7 +161,7 @@ public final class LocalNode {
         if (started.isAlive()) {
             process.stop(started.toHandle(), grace);
             failed = new StartupState(
-                    node, State.NOT_BEGUN, false, said(node + " had not begun, and was stopped again"));
+                    node, State.NOT_BEGUN, false, said(node + " had not begun to initialize, and was stopped"));
         }
     }
 
@@ -175,7 +178,7 @@ public final class LocalNode {
     }
 
     StartupState fate(QuorumView view) throws IOException {
-        // A removed node ends by itself; one that comes back is out of the quorum for a moment only.
+        // A removed node exits by itself; one that rejoins is out of the quorum only for a moment.
         if (!runs() && isRemoved(view)) {
             return removed();
         }
@@ -220,16 +223,16 @@ public final class LocalNode {
                 node,
                 State.ENDED,
                 false,
-                node + " has no files in " + layout.directory() + ": they are made again when the others serve");
+                node + " has no files in " + layout.directory() + ": they are recreated once the others are serving");
     }
 
     private String ended() {
         if (started == null) {
-            return " has ended";
+            return " has exited";
         }
         int status = started.exitValue();
-        return " ended with exit code " + status
-                + (status == KILLED_STATUS ? " (killed, perhaps for want of memory)" : "");
+        return " exited with code " + status
+                + (status == KILLED_STATUS ? " (killed, perhaps because it ran out of memory)" : "");
     }
 
     private String said(String fate) {

@@ -21,7 +21,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /** Restarts nodes that {@code quorum up} has started, with the software of this command. */
 public final class LocalRestart implements RollingRestart.Means {
-    /** A node ends by itself after less, even if calls do not end. */
+    /** A node stops by itself sooner than this, even if calls do not finish. */
     private static final Duration GRACE = Duration.ofSeconds(30);
 
     private final Layout layout;
@@ -103,7 +103,8 @@ public final class LocalRestart implements RollingRestart.Means {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 node + " cannot be restarted from here: it " + why,
-                "Restart it by what runs it, such as its service, or say how with --exec COMMAND.");
+                "Restart it with whatever manages it, such as its service, or give a restart command with --exec"
+                        + " COMMAND.");
     }
 
     /** Waits while the node is down, so that an interrupted run does not leave it so. */

@@ -22,7 +22,10 @@ public final class NodeFlags {
     static final List<String> ON_LINUX =
             List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off", "-XX:TrimNativeHeapInterval=30000");
 
-    /** They say what to make of the training. A JVM that does not know them fails that, and so never gets them again. */
+    /**
+     * These flags control how the training is used. A JVM that does not know them fails the training, and so is never
+     * given them again.
+     */
     public static final List<String> WITH_CACHE = List.of(
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:Tier0InvokeNotifyFreqLog=4",

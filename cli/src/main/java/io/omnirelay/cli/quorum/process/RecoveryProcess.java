@@ -35,7 +35,7 @@ public final class RecoveryProcess {
         if (exitCode != 0) {
             throw RegistryException.of(
                     ErrorCode.INTERNAL,
-                    "the recovery has ended with exit code " + exitCode + ":\n"
+                    "the recovery exited with code " + exitCode + ":\n"
                             + String.join("\n", LogTail.read(output, 0)),
                     "No data were changed. Recover from another source.");
         }

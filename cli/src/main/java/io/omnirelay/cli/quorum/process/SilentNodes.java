@@ -19,9 +19,10 @@ import java.util.List;
  */
 public record SilentNodes(Layout layout, String up) {
     private static final String ELSEWHERE =
-            "Start a node of another host or directory there: its service, or omnirelay server run --config FILE";
+            "Start the node on its own host or from its own directory, with its service or with omnirelay server run"
+                    + " --config FILE";
     private static final String RUNNING =
-            "A silent node whose process runs may be starting: one that has lost its data fetches it before it answers.";
+            "A node that is running but does not answer may be starting: one that has lost its data fetches it first.";
 
     public QuorumView explain(QuorumView view) {
         return new QuorumView(
@@ -49,15 +50,15 @@ public record SilentNodes(Layout layout, String up) {
                     : seen.because(false, error, "", ELSEWHERE);
         }
         if (process.find().isPresent()) {
-            return seen.because(true, error, said("its process runs", process.lastWords()), RUNNING);
+            return seen.because(true, error, said("its process is running", process.lastWords()), RUNNING);
         }
         // Stopping a node by command removes its pid file.
         boolean stopped = !Files.exists(layout.pid(seen.node()));
-        return seen.because(false, error, stopped ? "" : said("its process has ended", process.lastWords()), start());
+        return seen.because(false, error, stopped ? "" : said("its process has exited", process.lastWords()), start());
     }
 
     private String start() {
-        return "Start what does not run: " + up;
+        return "Start the stopped nodes: " + up;
     }
 
     private boolean isLost(String node) {
@@ -78,6 +79,6 @@ public record SilentNodes(Layout layout, String up) {
     }
 
     private static String said(String fate, List<String> words) {
-        return "; " + fate + (words.isEmpty() ? "" : ", and said last:\n  " + String.join("\n  ", words));
+        return "; " + fate + (words.isEmpty() ? "" : "; its last output:\n  " + String.join("\n  ", words));
     }
 }

@@ -25,7 +25,7 @@ public final class Startup {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(1);
     private static final Duration ASK_PAUSE = Duration.ofMillis(150);
 
-    /** For so long nobody is asked while a port is closed: failing calls take the processor from the nodes. */
+    /** For this long no node is called while a port is closed, because failing calls take CPU time from the nodes. */
     private static final Duration OPENING = Duration.ofSeconds(6);
 
     private static final Duration STOP_GRACE = Duration.ofSeconds(10);

@@ -89,7 +89,7 @@ class LocalNodeTest {
 
         StartupState fate = node.fate(served(true));
         assertThat(fate.state()).isEqualTo(State.ENDED);
-        assertThat(fate.why()).isEqualTo("node-3 ended with exit code 1:\n  The node cannot start: it is so");
+        assertThat(fate.why()).isEqualTo("node-3 exited with code 1:\n  The node cannot start: it is so");
     }
 
     @Test

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class EndedCertificatesTest {
+class ExpiredCertificatesTest {
     @TempDir
     Path directory;
 
@@ -40,7 +40,7 @@ class EndedCertificatesTest {
     private void end(String name, CertificateAuthority issuer) throws Exception {
         KeyPair keys = CertificateAuthority.newKeys();
         Instant end = Instant.now().minusSeconds(60);
-        X509Certificate ended = issuer.certify(
+        X509Certificate expired = issuer.certify(
                 keys.getPublic(),
                 CertificateRequest.forNode(
                         "node-1",
@@ -50,16 +50,16 @@ class EndedCertificatesTest {
                 BigInteger.TEN,
                 end.minusSeconds(3_600),
                 end);
-        SecretFiles.write(tls.resolve(name + ".pem"), Pem.encode(ended));
+        SecretFiles.write(tls.resolve(name + ".pem"), Pem.encode(expired));
         SecretFiles.write(tls.resolve(name + ".key"), Pem.encode(keys.getPrivate()));
     }
 
     @Test
-    void ended_isMadeAnew_forTheSameNames() throws Exception {
+    void expired_isReissued_forTheSameNames() throws Exception {
         X509Certificate server = held("server");
         end("raft", new LostFiles(layout).authority("raft-ca"));
 
-        new EndedCertificates(layout).replace("node-1");
+        new ExpiredCertificates(layout).replace("node-1");
 
         held("raft").checkValidity();
         assertThat(PeerIdentity.of(held("raft")).hosts()).contains("a.example");
@@ -80,10 +80,10 @@ class EndedCertificatesTest {
         String kept = Files.readString(key);
         Files.delete(key);
 
-        new EndedCertificates(layout).replace("node-1");
+        new ExpiredCertificates(layout).replace("node-1");
         assertThat(held("raft")).isEqualTo(raft);
         SecretFiles.write(key, kept);
-        new EndedCertificates(layout).replace("node-1");
+        new ExpiredCertificates(layout).replace("node-1");
 
         assertThat(held("raft")).isNotEqualTo(raft);
         assertThat(held("server")).isEqualTo(server);

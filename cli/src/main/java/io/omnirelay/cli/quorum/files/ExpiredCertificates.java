@@ -15,12 +15,12 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 
 /**
- * Certificates that ended while the quorum was off, so that no node could renew its own. They are made anew with the
- * keys of the authorities, if these are kept here.
+ * Replaces certificates that expired while the quorum was stopped, when no node could renew its own. They are reissued
+ * with the keys of the CAs, if those are kept here.
  */
-public record EndedCertificates(Layout layout) {
+public record ExpiredCertificates(Layout layout) {
 
-    /** For a node that does not run. Leaves certificates alone that others have issued. */
+    /** Replaces the certificates of a stopped node, except those that another CA has issued. */
     public void replace(String node) throws IOException {
         if (Files.exists(layout.tls("ca.key")) && Files.exists(layout.tls("raft-ca.key"))) {
             replace(node, "raft", "raft-ca", "");
@@ -34,26 +34,26 @@ public record EndedCertificates(Layout layout) {
         if (!Files.exists(file)) {
             return;
         }
-        X509Certificate ended;
+        X509Certificate expired;
         try {
-            ended = Pem.certificate(Files.readString(file));
+            expired = Pem.certificate(Files.readString(file));
         } catch (CertificateException e) {
-            // The node itself says what is wrong with it.
+            // The node itself reports what is wrong with the file.
             return;
         }
-        boolean ours = QuorumAuthority.FIRST_MEMBERS.hasIssued(ended)
-                || QuorumAuthority.CLIENTS.hasIssued(ended)
-                || QuorumAuthority.MEMBERS.hasIssued(ended);
-        if (!ours || Instant.now().isBefore(ended.getNotAfter().toInstant())) {
+        boolean ours = QuorumAuthority.FIRST_MEMBERS.hasIssued(expired)
+                || QuorumAuthority.CLIENTS.hasIssued(expired)
+                || QuorumAuthority.MEMBERS.hasIssued(expired);
+        if (!ours || Instant.now().isBefore(expired.getNotAfter().toInstant())) {
             return;
         }
         CertificateAuthority issuer = new LostFiles(layout).authority(authority);
-        PeerIdentity identity = PeerIdentity.of(ended);
+        PeerIdentity identity = PeerIdentity.of(expired);
         Credential next = issuer.issue(CertificateRequest.forNode(
                 node, identity.hosts(), identity.spiffeId().orElse(null), QuorumFiles.VALIDITY));
         new CredentialFiles(tls, name + ".key", name + ".pem", pair)
                 .replace(
-                        ended.getSerialNumber().toString(16),
+                        expired.getSerialNumber().toString(16),
                         next.certificate().getSerialNumber().toString(16),
                         next.privateKeyPem(),
                         next.certificatePem());
