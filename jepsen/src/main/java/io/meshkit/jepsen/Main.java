@@ -10,15 +10,15 @@ import java.util.Arrays;
 public final class Main {
     private static final String USAGE = """
             Usage: omnirelay jepsen COMMAND
-              run                                       Hurts a quorum of real processes under load and judges it;
+              run                                       Injects faults into a quorum of real processes under load;
                                                         see omnirelay jepsen run --help
-              matrix --out DIR                          Every workload with every fault;
+              matrix --out DIR                          Runs every workload with every fault;
                                                         see omnirelay jepsen matrix --help
-              check [--workload NAMES] <history.jsonl>  Judges a recorded history. Register unless NAMES are given.
+              check [--workload NAMES] <history.jsonl>  Checks a recorded history. Default workload: register.
               sim [--schedules N] [--seed S] [--steps M] [--out FILE]
                                                         Runs random schedules on a simulated quorum until one fails.
-              replay [--history FILE] <schedule.json>   Runs a schedule that was kept.
-              shrink [--out FILE] <schedule.json>       Makes a failing schedule as short as it can be;
+              replay [--history FILE] <schedule.json>   Runs a saved schedule.
+              shrink [--out FILE] <schedule.json>       Minimizes a failing schedule,
               shrink [--workload NAMES] <history.jsonl> or an invalid history, into minimal.jsonl beside it.
 
             Exit code:

@@ -42,7 +42,7 @@ final class Shrink {
             }
             Schedule schedule = Schedule.read(Path.of(file));
             if (Simulation.run(schedule).failure().isEmpty()) {
-                out.println("it does not fail: there is nothing to make smaller");
+                out.println("the schedule does not fail: there is nothing to shrink");
                 return Verdict.VALID.exitCode();
             }
             Schedule minimal = Soak.minimal(schedule);
@@ -63,7 +63,7 @@ final class Shrink {
         History history = History.read(file);
         Optional<History> minimal = ShrinkHistory.minimal(workloads, history);
         if (minimal.isEmpty()) {
-            out.println("nothing in it is invalid: there is nothing to make smaller");
+            out.println("the history has no violation: there is nothing to shrink");
             return Verdict.VALID.exitCode();
         }
         Path to = Path.of(

@@ -100,7 +100,7 @@ class CheckTest {
 
         assertThat(printed()).isEqualTo("""
             strict-serializable is INVALID: 1 violation
-              ✗ transactions in a circle (G1c)
+              ✗ transactions in a cycle (G1c)
                   T0 = #2 +3.000 ms p0 ok txn [["append","x",1],["r","y",[1]]]
                   T1 = #3 +4.000 ms p1 ok txn [["append","y",1],["r","x",[1]]]
                   T0 before T1: T0 appended 1 to x, which was read (wr)
@@ -117,10 +117,10 @@ class CheckTest {
 
         assertThat(printed()).contains("""
             watch is INVALID: 1 violation
-              ✗ a watch left out a change
+              ✗ a watch skipped a change
                   #1 +2.000 ms watch-1 info watch-event {"rev":1,"changes":[{"key":"a","value":"1"}]}
                   #2 +3.000 ms watch-1 info watch-event {"rev":3,"changes":[{"key":"a","value":"2"},{"key":"b","value":"2"}]}
-                  ⇒ it never told revision 2 {b="1"}
+                  ⇒ it never delivered revision 2 {b="1"}
             """);
     }
 

@@ -33,7 +33,7 @@ final class Account {
         slowestMs.accumulate(tookMs);
     }
 
-    void told() {
+    void delivered() {
         changes.incrementAndGet();
     }
 

@@ -28,7 +28,7 @@ public final class Application {
     private static final int DOCUMENTS = 30;
 
     private static final String MEMBER = "n";
-    private static final long TOLD_LIMIT_MS = 60_000;
+    private static final long DELIVERY_LIMIT_MS = 60_000;
 
     /** Practically forever. */
     private static final long LIMIT_NANOS = TimeUnit.DAYS.toNanos(30);
@@ -57,7 +57,7 @@ public final class Application {
                     WatchConfigRequest.newBuilder().setSearch(name + ".").build(), follower);
             follower.awaitSynced();
             new Application(client, account, counters, name).run(Double.parseDouble(arguments[2]));
-            counters.awaitTold(TOLD_LIMIT_MS);
+            counters.awaitDelivered(DELIVERY_LIMIT_MS);
             watch.close();
         }
         account.done();

@@ -174,7 +174,7 @@ public final class BusyApplication implements AutoCloseable {
     /** Records the end. Nothing counts after it. */
     public void finish() {
         if (!isIdle()) {
-            trouble("client-failed", "a call has not ended, or a write has not arrived");
+            trouble("client-failed", "a call has not returned, or a write has not arrived");
         }
         recording = false;
         JsonObject value = new JsonObject();

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 final class Counters {
     private final Account account;
     private final Map<String, Long> acknowledged = new TreeMap<>();
-    private final Map<String, Long> told = new TreeMap<>();
+    private final Map<String, Long> delivered = new TreeMap<>();
     private final Map<String, Set<Long>> doubtful = new TreeMap<>();
 
     Counters(Account account) {
@@ -30,30 +30,30 @@ final class Counters {
     }
 
     /** The watch delivered this number. */
-    synchronized void told(String document, long number) {
-        account.told();
-        long last = told.getOrDefault(document, 0L);
+    synchronized void delivered(String document, long number) {
+        account.delivered();
+        long last = delivered.getOrDefault(document, 0L);
         if (number <= last) {
-            account.trouble("the watch told of " + document + " " + number + " after " + last);
+            account.trouble("the watch delivered " + document + " " + number + " after " + last);
             return;
         }
         for (long between = last + 1; between < number; between++) {
             if (!doubtful.getOrDefault(document, Set.of()).contains(between)) {
-                account.trouble("the watch left out " + document + " " + between);
+                account.trouble("the watch skipped " + document + " " + between);
             }
         }
-        told.put(document, number);
+        delivered.put(document, number);
         notifyAll();
     }
 
     /** Waits until the watch has delivered every acknowledged write. */
-    synchronized void awaitTold(long limitMs) throws InterruptedException {
+    synchronized void awaitDelivered(long limitMs) throws InterruptedException {
         long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(limitMs);
         for (Map.Entry<String, Long> last : acknowledged.entrySet()) {
-            while (told.getOrDefault(last.getKey(), 0L) < last.getValue()) {
+            while (delivered.getOrDefault(last.getKey(), 0L) < last.getValue()) {
                 long leftMs = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
                 if (leftMs <= 0) {
-                    account.trouble("the watch never told of " + last.getKey() + " " + last.getValue());
+                    account.trouble("the watch never delivered " + last.getKey() + " " + last.getValue());
                     break;
                 }
                 wait(leftMs);
@@ -66,7 +66,7 @@ final class Counters {
         long last = acknowledged.getOrDefault(document, 0L);
         if (number < last
                 || (number > last && !doubtful.getOrDefault(document, Set.of()).contains(number))) {
-            account.trouble(document + " is " + number + " in the end, and was acknowledged as " + last);
+            account.trouble(document + " is " + number + " at the end, but was acknowledged as " + last);
         }
     }
 }

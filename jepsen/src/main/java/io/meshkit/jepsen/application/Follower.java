@@ -30,7 +30,7 @@ final class Follower implements WatchListener {
             synced.countDown();
         }
         for (WatchEvent event : message.getChange().getEventsList()) {
-            counters.told(event.getName(), Application.number(event.getRecord().getConfig()));
+            counters.delivered(event.getName(), Application.number(event.getRecord().getConfig()));
         }
     }
 

@@ -54,17 +54,17 @@ final class Holdings {
         try {
             Leadership now = client.leadership(name).get();
             if (now.getFencingToken() != token || !now.getLeaderId().equals(name)) {
-                account.trouble("the leadership is another one in the end: " + now);
+                account.trouble("the leadership has changed by the end: " + now);
             }
             long lease = client.peers().get(name).getLease().getId();
             if (lease != registration.id()) {
-                account.trouble("the registration has lease " + lease + " in the end, not " + registration.id());
+                account.trouble("the registration has lease " + lease + " at the end, not " + registration.id());
             }
             leadership.resign();
             registration.close();
             client.peers().leave(name, registration.id(), options());
         } catch (RegistryException e) {
-            account.trouble("what was held cannot be given back: " + e);
+            account.trouble("failed to release what was held: " + e);
         }
     }
 }

@@ -136,7 +136,7 @@ final class AuditState implements Checker {
         }
     }
 
-    /** The new value of the key, or null if the operation does not tell. */
+    /** The new value of the key, or null if the operation does not show it. */
     private static @Nullable JsonElement newValue(Attempt attempt) {
         return switch (attempt.f()) {
             case "write", "lock-write" -> attempt.asked();

@@ -101,7 +101,7 @@ final class Authorization implements Checker {
                 boolean isReopened = ofPrincipal.grants.stream().anyMatch(grant -> mayReopen(grant, revocation, use));
                 if (!isReopened) {
                     findings.violation(
-                            "something was let in after its principal's rights were revoked",
+                            "a call was accepted after its principal's rights were revoked",
                             Attempt.events(revocation, use),
                             "no grant can lie between the two");
                     return;

@@ -92,7 +92,7 @@ final class ExactlyOnce implements Checker {
 
     private static void violation(Findings findings, String what, List<Attempt> attempts, List<AuditRow> effects) {
         List<Event> events = Attempt.events(attempts.toArray(Attempt[]::new));
-        String found = effects.isEmpty() ? "the audit log has nothing of it" : "the audit log has " + effects;
+        String found = effects.isEmpty() ? "the audit log has no entry for it" : "the audit log has " + effects;
         findings.violation(what, events, found);
     }
 }

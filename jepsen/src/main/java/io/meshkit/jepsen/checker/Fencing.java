@@ -81,7 +81,7 @@ final class Fencing implements Checker {
                 findings.violation(
                         isGrant
                                 ? "an older " + token + " was granted after a newer one"
-                                : "an old " + token + " was let in",
+                                : "an old " + token + " was accepted",
                         Attempt.events(before.getValue(), attempt),
                         token + " " + tokenNumber(before.getValue()) + " was known before " + token + " " + number
                                 + " was asked for");

@@ -57,11 +57,11 @@ final class Leases implements Checker {
             long seen = look.completion().timeNanos();
             if (seen < until && !isRevoked(attempts, promise, look)) {
                 findings.violation(
-                        "lease " + key + " was gone too early",
+                        "lease " + key + " expired too early",
                         Attempt.events(promise, look),
                         String.format(
                                 Locale.ROOT,
-                                "%d ms were promised; it was seen gone %.3f ms before they were over",
+                                "%d ms were promised; it was seen expired %.3f ms before they were over",
                                 ttlMs,
                                 (until - seen) / 1e6));
                 return;

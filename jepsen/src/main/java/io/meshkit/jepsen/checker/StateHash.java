@@ -36,7 +36,7 @@ final class StateHash implements Checker {
                 findings.violation(
                         "two nodes differ at one revision",
                         List.of(other, event),
-                        FinalReads.node(other) + " and " + FinalReads.node(event) + " are not the same registry");
+                        FinalReads.node(other) + " and " + FinalReads.node(event) + " have different states");
             }
         }
         return findings.judge(COMPARISONS);

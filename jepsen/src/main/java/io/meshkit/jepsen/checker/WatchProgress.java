@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks the progress of one watch. Thread: one. */
 final class WatchProgress {
-    /** The position is unknown: the watch started "now", or was told of compaction. */
+    /** The position is unknown: the watch started "now", or was notified of compaction. */
     private static final long ANYWHERE = -1;
 
     private final Findings findings;
@@ -52,33 +52,34 @@ final class WatchProgress {
         findings.count("watch resumptions", 1);
         long from = from(event);
         if (position != ANYWHERE && from > position) {
-            findings.unknown(event.process() + " asked for less than it lacked, at index " + event.index());
+            findings.unknown(event.process()
+                    + " resumed after a revision that it had not received, at index " + event.index());
         }
         moveTo(from, event);
     }
 
     private void delivered(Event event) {
         findings.count(Watch.EVENTS, 1);
-        AuditRow told = AuditRow.of(event.value(), event);
-        if (position != ANYWHERE && told.revision() <= position) {
+        AuditRow received = AuditRow.of(event.value(), event);
+        if (position != ANYWHERE && received.revision() <= position) {
             violation(
-                    "a watch told a revision again, or out of order",
+                    "a watch delivered a revision again, or out of order",
                     event,
-                    "everything up to revision " + position + " had been told already");
+                    "everything up to revision " + position + " had been delivered already");
             return;
         }
-        nothingMissed(told.revision() - 1, event);
-        AuditRow row = audit.get(told.revision());
+        nothingMissed(received.revision() - 1, event);
+        AuditRow row = audit.get(received.revision());
         if (row == null) {
-            if (told.revision() < audit.firstKey() || told.revision() > audit.lastKey()) {
-                findings.unknown("the audit log does not reach to revision " + told.revision());
+            if (received.revision() < audit.firstKey() || received.revision() > audit.lastKey()) {
+                findings.unknown("the audit log does not reach to revision " + received.revision());
             } else {
-                violation("a watch told a revision that never was", event, "the audit log does not have it");
+                violation("a watch delivered a revision that never existed", event, "the audit log does not have it");
             }
-        } else if (!row.seenBy(key).equals(told.changes())) {
-            violation("a watch told a revision in part, or wrongly", event, "the audit log has " + row);
+        } else if (!row.seenBy(key).equals(received.changes())) {
+            violation("a watch delivered a revision incompletely or incorrectly", event, "the audit log has " + row);
         }
-        moveTo(told.revision(), event);
+        moveTo(received.revision(), event);
     }
 
     private void bookmark(Event event) {
@@ -86,7 +87,7 @@ final class WatchProgress {
         long revision = Members.number(Members.object(event.value()), "rev");
         nothingMissed(revision, event);
         if (position != ANYWHERE && revision < position) {
-            violation("a bookmark went back", event, "everything up to revision " + position + " had been told");
+            violation("a bookmark went back", event, "everything up to revision " + position + " had been delivered");
             return;
         }
         moveTo(revision, event);
@@ -97,7 +98,7 @@ final class WatchProgress {
         long oldest = Members.number(Members.object(event.value()), "rev");
         if (position != ANYWHERE && oldest <= position + 1) {
             violation(
-                    "a watch was broken off without need",
+                    "a watch was cancelled unnecessarily",
                     event,
                     "revision " + (position + 1) + ", which it needed next, was still there");
         }
@@ -111,7 +112,7 @@ final class WatchProgress {
         }
         for (AuditRow row : audit.subMap(position, false, to, true).values()) {
             if (!row.seenBy(key).isEmpty()) {
-                violation("a watch left out a change", event, "it never told " + row);
+                violation("a watch skipped a change", event, "it never delivered " + row);
                 return;
             }
         }

@@ -65,7 +65,7 @@ public record Distribution(String classPath, Path server, List<String> cache) {
                 }
             }
         }
-        throw new IOException(directory + " is no distribution: it has no lib/" + SERVER_JAR
+        throw new IOException(directory + " is not a distribution: it has no lib/" + SERVER_JAR
                 + "; a build leaves one in cli/target/dist");
     }
 
@@ -91,7 +91,7 @@ public record Distribution(String classPath, Path server, List<String> cache) {
         return Jvm.command(flags, own().classPath(), JEPSEN, arguments);
     }
 
-    /** The JVM flag that tells this program of its servers' cache, which must be of the same jars. */
+    /** The JVM flag that points this program to its servers' cache, which must be of the same jars. */
     public static String cacheProperty(List<String> cache) {
         return "-D" + CACHE_PROPERTY + "=" + String.join("\n", cache);
     }
@@ -103,7 +103,7 @@ public record Distribution(String classPath, Path server, List<String> cache) {
             module = Path.of(
                     program.getProtectionDomain().getCodeSource().getLocation().toURI());
         } catch (URISyntaxException e) {
-            throw new IllegalStateException("it is not known where " + program + " is from", e);
+            throw new IllegalStateException("cannot determine where " + program + " was loaded from", e);
         }
         return Jvm.command(APPLICATION_FLAGS, module + File.pathSeparator + classPath, program.getName(), arguments);
     }

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** One of the processes that own shards, over all its lives. Thread-safe: actions on it run one at a time. */
+/** One of the processes that own shards, across all its restarts. Thread-safe: actions on it run one at a time. */
 public final class FleetWorker extends SupervisedProcess {
     /** Longer than a worker takes to hand its shards over. */
     private static final Duration STOP_GRACE = Duration.ofSeconds(60);

@@ -84,7 +84,7 @@ public final class ShardWorker implements ShardHandler {
             client.close();
         }));
         if (owner.awaitClosed(LIMIT)) {
-            System.out.println(arguments[2] + " has ended: " + owner.state());
+            System.out.println(arguments[2] + " has exited: " + owner.state());
         }
     }
 
@@ -153,7 +153,7 @@ public final class ShardWorker implements ShardHandler {
             }
         }
 
-        /** Whoever owns the shard after a unit owned it all the time: once {@code isOwned} is false, it stays so. */
+        /** If the shard is owned after a unit, it was throughout: once {@code isOwned} is false, it stays so. */
         private void work(MutationOptions guarded) throws InterruptedException {
             long from = System.nanoTime();
             boolean stopped = false;

@@ -161,7 +161,8 @@ public record History(List<Event> events) {
         }
         Event begun = invoked.event;
         if (!begun.f().equals(event.f()) || !Objects.equals(begun.key(), event.key())) {
-            throw new HistoryException("index " + event.index() + " is of another operation than index " + begun.index()
+            throw new HistoryException("index " + event.index()
+                    + " belongs to a different operation than index " + begun.index()
                     + ", which it should complete");
         }
         return invoked;

@@ -158,7 +158,7 @@ final class MemberVerbs {
                     if (isDone.test(now)) {
                         return true;
                     }
-                    if (!isUnderWay(now)) {
+                    if (!isInProgress(now)) {
                         attempt.make(leader, now);
                     }
                 }
@@ -178,7 +178,7 @@ final class MemberVerbs {
         return new CallSettings(CALL_LIMIT, leader, false);
     }
 
-    private static boolean isUnderWay(ListQuorumMembersResponse now) {
+    private static boolean isInProgress(ListQuorumMembersResponse now) {
         return List.of("joining", "leaving").contains(now.getChange().getPhase());
     }
 

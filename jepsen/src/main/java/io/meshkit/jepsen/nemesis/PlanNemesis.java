@@ -16,8 +16,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Kills the leader while a rebalance plan is in a certain state: in each that a plan can have, before it is in any again.
- * Evidence: the exit code of the process, and the state just before.
+ * Kills the leader while a rebalance plan is in a given state, covering every state before it repeats one. Evidence:
+ * the exit code of the process, and the state just before.
  */
 final class PlanNemesis implements Nemesis {
     private static final Duration ASK_WITHIN = Duration.ofSeconds(1);
@@ -30,7 +30,7 @@ final class PlanNemesis implements Nemesis {
         PENDING,
         EXECUTING,
         PAUSED,
-        /** Cancelled, with moves still under way. */
+        /** Cancelled, with moves still in progress. */
         CANCELLED,
         /** It takes back another plan. */
         ROLLING_BACK;

@@ -51,7 +51,7 @@ final class UpgradeNemesis implements Nemesis {
     public Injection inject(Arena arena) throws IOException, InterruptedException {
         Cluster cluster = arena.cluster();
         if (!cluster.isReady(cluster.awaitReady(READY_LIMIT))) {
-            return Evidence.injection("nobody", () -> Evidence.of("not every member was ready to begin with", 0));
+            return Evidence.injection("nobody", () -> Evidence.of("not every member was ready at the start", 0));
         }
         boolean forward = isForward(cluster);
         Node member = next(arena, forward);
@@ -60,7 +60,7 @@ final class UpgradeNemesis implements Nemesis {
         String target = member.id() + (led ? ", the leader," : "") + (forward ? " forward" : " back");
         if (!moved) {
             isUnfinished = false; // Going on would make no sense.
-            return Evidence.injection(target, () -> Evidence.of("did not get ready with the other version", 0));
+            return Evidence.injection(target, () -> Evidence.of("did not become ready with the other version", 0));
         }
         moves++;
         returns += forward ? 0 : 1;

@@ -19,9 +19,9 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/** Something happens to one of the processes that own shards. Afterwards it works as before. */
+/** Injects a fault into one of the processes that own shards. Afterwards the process works as before. */
 record WorkerNemesis(Kind kind) implements Nemesis {
-    /** Whoever stands still or is cut off stays so for longer than its lease lives. */
+    /** A worker stays paused or cut off for longer than its lease's TTL. */
     private static final Duration LASTS_MIN =
             OwnedShards.LEASE_TTL.multipliedBy(3).dividedBy(2);
 

@@ -50,7 +50,7 @@ public final class Probe {
         Map<Capability, String> missing = new EnumMap<>(Capability.class);
         for (Capability capability : Capability.values()) {
             if (capability != Capability.NAMESPACES) { // The script runs inside namespaces, so they work.
-                missing.put(capability, "the probe said nothing of it");
+                missing.put(capability, "the probe reported nothing about it");
             }
         }
         for (String line : output.lines().toList()) {

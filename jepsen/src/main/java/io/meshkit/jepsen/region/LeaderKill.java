@@ -41,7 +41,7 @@ record LeaderKill(boolean ofSource, FailoverStep step) {
         Node leader = hit.cluster().node(Poller.until("a leader", hit.cluster()::leader, id -> !id.isEmpty()));
         boolean last = step == FailoverStep.FAILOVER_STEP_DONE;
         CompletableFuture<Long> killedAtMs = new CompletableFuture<>();
-        // The region that writes the step tells of it first.
+        // The region that writes the step reports it first.
         try (Watch watch = killAtStep(last ? target : source, leader, killedAtMs)) {
             Poller.until("the watch of the failover", watch::resumeToken, token -> !token.isEmpty());
             if (step == FailoverStep.FAILOVER_STEP_WRITES_STOPPED) {

@@ -22,7 +22,7 @@ import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationPosition;
 import java.io.IOException;
 
-/** Writes into the history what the operator does and what the regions hold; docs/jepsen.md has the form. */
+/** Records in the history what the operator does and what the regions hold; docs/jepsen.md describes the format. */
 final class Notes {
     private static final int PAGE_SIZE = 500;
 

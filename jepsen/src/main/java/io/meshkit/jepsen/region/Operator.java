@@ -18,7 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** Fails over and back by the public verbs, and knows which region should be the primary. Thread: one. */
+/** Fails over and back through the public RPCs, and tracks which region should be the primary. Thread: one. */
 public final class Operator {
     private final Notes notes;
     private Site primary;

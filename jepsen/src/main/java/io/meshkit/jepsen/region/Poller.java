@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Asks again until a region gives the wanted answer. */
+/** Polls a region until it gives the expected answer. */
 final class Poller {
     static final Duration LIMIT = Duration.ofSeconds(240);
     private static final long PAUSE_MS = 100;

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The faults of the workload mirror. Each is a whole story: it ends with a primary and a follower that has caught up. */
+/**
+ * The faults of the mirror workload. Each is a complete scenario, which ends with a primary and a follower that has
+ * caught up.
+ */
 public final class RegionFaults {
     public static final List<String> NAMES =
             List.of("failover", "failover:kill", "region:kill", "region:pause", "link:one-way", "link:cut");
@@ -23,10 +26,10 @@ public final class RegionFaults {
     private final Writers writers;
     private final long faultMs;
 
-    /** Tells the story. @return how often it has shown its effect */
+    /** Runs the scenario. @return how often it has shown its effect */
     @FunctionalInterface
     interface Story {
-        long tell() throws IOException, InterruptedException;
+        long play() throws IOException, InterruptedException;
     }
 
     /** One case of a fault. */
@@ -45,7 +48,7 @@ public final class RegionFaults {
 
         public Fault perform() throws IOException, InterruptedException {
             long fromNanos = System.nanoTime();
-            long shown = story.tell();
+            long shown = story.play();
             recover();
             return new Fault(name, target, fromNanos, System.nanoTime(), new TreeMap<>(Map.of(counter, shown)));
         }

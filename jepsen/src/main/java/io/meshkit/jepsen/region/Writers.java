@@ -24,8 +24,9 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Writes and deletes documents. The load goes through one client as users make it, which was given the first region only.
- * Beside it each region is offered writes directly, whatever its role: one that should refuse them gets the chance not to.
+ * Writes and deletes documents. The load goes through one ordinary client, which is configured with the first region
+ * only. In addition, writes are sent directly to each region, whatever its role, to catch a region that accepts writes
+ * which it should refuse.
  */
 public final class Writers implements AutoCloseable {
     /** They fit into one page, which shows one revision. */
@@ -131,7 +132,7 @@ public final class Writers implements AutoCloseable {
         Poller.until(writes + " acknowledged writes", () -> acknowledged() - before, more -> more >= writes);
     }
 
-    /** Waits for the writes that are under way. */
+    /** Waits for the writes that are in flight. */
     @Override
     public void close() throws InterruptedException {
         stopped = true;

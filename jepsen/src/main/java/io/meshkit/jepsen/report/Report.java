@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Writes what is left of a run into its directory: {@code report.html}, {@code history.jsonl}, {@code test.json},
+ * Writes the results of a run into its directory: {@code report.html}, {@code history.jsonl}, {@code test.json},
  * {@code junit.xml} and {@code verdict.txt}.
  */
 public final class Report {

@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** {@code test.json}: how the run was made, and what came of it. */
+/** Writes {@code test.json}, which holds the settings and the results of the run. */
 final class TestJson {
     private static final Gson GSON = new GsonBuilder()
             .setPrettyPrinting()

@@ -88,7 +88,7 @@ final class Applications implements AutoCloseable {
             boolean hasTime = System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(START_LIMIT_MS);
             if (!hasTime || !process.isAlive()) {
                 throw new IOException(
-                        "the application " + name + " does not get to work: " + String.join("\n", printed(name)));
+                        "the application " + name + " did not start working: " + String.join("\n", printed(name)));
             }
             Thread.sleep(PAUSE_MS);
         }

@@ -101,7 +101,7 @@ final class Faults implements AutoCloseable {
         }
     }
 
-    /** A fault that came while a node still starts would hurt a majority. */
+    /** A fault that came while a node still starts would affect a majority. */
     private void performPatiently() throws IOException, InterruptedException {
         long lateMs = 0;
         for (Step step : schedule.steps()) {
@@ -200,7 +200,7 @@ final class Faults implements AutoCloseable {
         if (running != null) {
             running.join(END_LIMIT_MS);
             if (running.isAlive()) {
-                throw new IOException("the nemesis does not end");
+                throw new IOException("the nemesis did not stop");
             }
         }
         Exception met = failure;
@@ -214,7 +214,8 @@ final class Faults implements AutoCloseable {
                         && schedule.steps().stream()
                                 .anyMatch(step -> step.nemesis().equals(name))) {
                     long now = System.nanoTime();
-                    all.add(new Fault(name, "never: the others took the time", now, now, new LinkedHashMap<>()));
+                    all.add(new Fault(name,
+                            "never ran: the other faults used up the time", now, now, new LinkedHashMap<>()));
                 }
             }
             return List.copyOf(all);

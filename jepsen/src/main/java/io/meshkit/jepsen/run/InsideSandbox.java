@@ -31,7 +31,7 @@ final class InsideSandbox {
         Skips skips = Skips.of(options.isMirror() ? List.of() : options.nemeses(), capabilities);
         skips.skipped().forEach(skip -> print.println("SKIPPED " + skip.what() + ": " + skip.why()));
         if (!skips.forbidden(options).isEmpty()) {
-            print.println("UNKNOWN: --require forbids to skip " + skips.forbidden(options));
+            print.println("UNKNOWN: --require forbids skipping " + skips.forbidden(options));
             return Verdict.UNKNOWN.exitCode();
         }
         if (!capabilities.missing().isEmpty() && capabilities.whyNot(NETWORK) != null) {
@@ -55,7 +55,7 @@ final class InsideSandbox {
                     ? new MirrorRun(options, print).run(skips)
                     : new Run(options, skips.doable(), skips, print).run();
         } catch (IOException | IllegalStateException | IllegalArgumentException e) {
-            print.println("UNKNOWN: the run could not be done: " + e.getMessage());
+            print.println("UNKNOWN: the run could not be completed: " + e.getMessage());
             return Verdict.UNKNOWN.exitCode();
         }
         Report.write(options.out(), result);

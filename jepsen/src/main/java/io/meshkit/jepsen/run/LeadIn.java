@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * The workloads' first operations, until they flow: only then the time of the run begins. The {@link WarmUp} has not run
- * their code, so that a first fault would meet a quorum that hardly works. Part of the history. Thread-safe.
+ * Runs the workloads' first operations until they flow steadily; only then does the run's time limit start. The
+ * {@link WarmUp} has not run their code, so an earlier fault would hit a quorum that is still slow. Part of the
+ * history. Thread-safe.
  */
 final class LeadIn {
     /** After this the run begins anyway, and its check of the rate decides. */

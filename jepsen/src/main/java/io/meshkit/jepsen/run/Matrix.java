@@ -104,7 +104,7 @@ final class Matrix {
         }
         Path test = directory.resolve(Report.TEST);
         if (!Files.exists(test)) {
-            return new Cell(workload, nemesis, "unknown", 0, 0, "the run could not be done");
+            return new Cell(workload, nemesis, "unknown", 0, 0, "the run could not be completed");
         }
         try {
             JsonObject json = JsonParser.parseString(Files.readString(test)).getAsJsonObject();

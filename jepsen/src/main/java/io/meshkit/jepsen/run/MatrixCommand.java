@@ -27,7 +27,7 @@ import picocli.CommandLine.Spec;
             "--apart each pair has a run of its own.",
             "",
             "DIR gets one directory per run, matrix.md and matrix.json, which are written after each run; runs that",
-            "DIR has already are not done again.",
+            "DIR already has are not repeated.",
             "",
             "Exit code: 0 all valid, 1 any invalid, 2 any unknown or skipped."
         })
@@ -41,7 +41,7 @@ public final class MatrixCommand implements Callable<Integer> {
     @Spec
     CommandSpec spec;
 
-    @Option(names = "--workload", paramLabel = "NAME", split = ",", description = "Default: all.")
+    @Option(names = "--workload", paramLabel = "NAME", split = ",", description = "The workloads to run. Default: all.")
     List<String> workloads = new ArrayList<>();
 
     @Option(
@@ -54,29 +54,30 @@ public final class MatrixCommand implements Callable<Integer> {
     @Option(
             names = "--time-limit",
             paramLabel = "SECONDS",
-            description = "Of the load for each fault; install gets 50 at least. Default: ${DEFAULT-VALUE}.")
+            description = "Duration of the load for each fault; install gets at least 50. Default: ${DEFAULT-VALUE}.")
     int timeLimit = 60;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second. Default: ${DEFAULT-VALUE}.")
     double rate = 300;
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of every run. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--seed", paramLabel = "N", description = "Random seed of every run. Default: ${DEFAULT-VALUE}.")
     long seed = 42;
 
-    @Option(names = "--transport", paramLabel = "NAME", description = "Of the clients. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--transport", paramLabel = "NAME", description =
+            "Transport of the clients. Default: ${DEFAULT-VALUE}.")
     String transport = "mixed";
 
-    @Option(names = "--apart", description = "A run of its own for each pair.")
+    @Option(names = "--apart", description = "Give each pair its own run.")
     boolean apart;
 
     @Option(
             names = "--faults-per-run",
             paramLabel = "N",
-            description = "So many faults take turns in one run, 1 to " + FAULTS_PER_RUN_MAX
+            description = "How many faults take turns in one run, 1 to " + FAULTS_PER_RUN_MAX
                     + "; the slow ones still run alone. Default: ${DEFAULT-VALUE}.")
     int faultsPerRun = 1;
 
-    @Option(names = "--out", paramLabel = "DIR", required = true, description = "Where everything is left.")
+    @Option(names = "--out", paramLabel = "DIR", required = true, description = "Directory for the results.")
     Path out;
 
     @Option(

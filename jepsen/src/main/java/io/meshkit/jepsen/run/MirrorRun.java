@@ -75,7 +75,7 @@ final class MirrorRun {
                 TransportMode transport = modes.size() > 1 ? TransportMode.AUTO : modes.getFirst();
                 try (Writers writers = new Writers(
                         sites, recorder, options.rate(), options.threads(), transport, new Random(options.seed()))) {
-                    hurt(operator, network, writers, recorder);
+                    injectFaults(operator, network, writers, recorder);
                 }
                 for (Site site : sites.all()) {
                     Recovery.judge(site.cluster(), network)
@@ -96,7 +96,7 @@ final class MirrorRun {
         return new RunResult(skips.describe(options, new LinkedHashMap<>()), history, judgements, faults, List.of());
     }
 
-    private void hurt(Operator operator, Network network, Writers writers, HistoryWriter history)
+    private void injectFaults(Operator operator, Network network, Writers writers, HistoryWriter history)
             throws IOException, InterruptedException {
         writers.awaitMore((long) (options.rate() * WARM_UP_SECONDS));
         long began = System.nanoTime();

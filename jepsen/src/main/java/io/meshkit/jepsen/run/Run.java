@@ -120,7 +120,7 @@ final class Run {
                 }
                 leadIn(load);
                 busy.record();
-                faults = new ArrayList<>(hurt(load, schedule, arena, recorder));
+                faults = new ArrayList<>(injectFaults(load, schedule, arena, recorder));
                 faults.addAll(finish(arena));
                 busy.finish();
                 judgements.addAll(applications.finish());
@@ -177,7 +177,7 @@ final class Run {
         out.println("lead-in: " + load.completed() + " operations in " + seconds + " s");
     }
 
-    private List<Fault> hurt(Load load, Schedule schedule, Arena arena, HistoryWriter history)
+    private List<Fault> injectFaults(Load load, Schedule schedule, Arena arena, HistoryWriter history)
             throws IOException, InterruptedException {
         out.printf(
                 Locale.ROOT,

@@ -63,23 +63,23 @@ final class RunChecks {
                         "every member was at the leader's revision " + tookMs + " ms after the last fault was healed",
                         evidence,
                         List.of())
-                : invalid("level", "a member did not get to the leader's revision by itself", states, evidence);
+                : invalid("level", "a member did not catch up with the leader's revision by itself", states, evidence);
     }
 
     /** @param ends unexpected ends of processes, for people */
     static Judgement processes(int nodes, List<String> ends) {
         SequencedMap<String, Long> evidence = evidence("nodes", nodes);
         return ends.isEmpty()
-                ? new Judgement("processes", Verdict.VALID, "none ended by itself", evidence, List.of())
-                : invalid("processes", "a node ended by itself", ends, evidence);
+                ? new Judgement("processes", Verdict.VALID, "none exited unexpectedly", evidence, List.of())
+                : invalid("processes", "a node exited unexpectedly", ends, evidence);
     }
 
     /** @param ends unexpected ends of processes that own shards, for people */
     static Judgement workers(int workers, List<String> ends) {
         SequencedMap<String, Long> evidence = evidence("workers", workers);
         return ends.isEmpty()
-                ? new Judgement("workers", Verdict.VALID, "none ended by itself", evidence, List.of())
-                : invalid("workers", "a worker ended by itself", ends, evidence);
+                ? new Judgement("workers", Verdict.VALID, "none exited unexpectedly", evidence, List.of())
+                : invalid("workers", "a worker exited unexpectedly", ends, evidence);
     }
 
     /** @param behind watches that have not received everything at the end, for people */
@@ -89,10 +89,10 @@ final class RunChecks {
                 ? new Judgement(
                         "watches-arrive",
                         Verdict.VALID,
-                        "every watch had been told everything " + tookMs + " ms after the last change",
+                        "every watch had received every change " + tookMs + " ms after the last change",
                         evidence,
                         List.of())
-                : invalid("watches-arrive", "a watch was never told everything", behind, evidence);
+                : invalid("watches-arrive", "a watch never received every change", behind, evidence);
     }
 
     /**
@@ -107,7 +107,7 @@ final class RunChecks {
         if (!said.troubles().isEmpty()) {
             return invalid(
                     checker,
-                    "a program with the " + name + " SDK noticed something "
+                    "a program with the " + name + " SDK reported a problem "
                             + said.troubles().size() + " times",
                     said.troubles()
                             .subList(0, Math.min(TROUBLES_MAX, said.troubles().size())),
@@ -119,8 +119,8 @@ final class RunChecks {
                 checker,
                 isEnough ? Verdict.VALID : Verdict.UNKNOWN,
                 isEnough
-                        ? "no call failed, the watch told of every change once, and nothing that was held was lost"
-                        : "it did not get to its end, or wrote too little: " + Math.round(offered)
+                        ? "no call failed, the watch delivered every change once, and nothing that was held was lost"
+                        : "it did not finish, or wrote too little: " + Math.round(offered)
                                 + " writes/s were wanted for " + Math.round(seconds) + " s",
                 said.counts(),
                 List.of());

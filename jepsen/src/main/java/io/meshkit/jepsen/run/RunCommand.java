@@ -34,15 +34,16 @@ import picocli.CommandLine.Spec;
 /** {@code omnirelay jepsen run}. */
 @Command(
         name = "run",
-        description = "Runs a workload against a quorum of real processes while hurting it, and judges what happened.",
+        description =
+                "Runs a workload against a quorum of real processes while injecting faults, and checks the history.",
         footer = {
             "",
             "Workloads: register, append, audit, certificate, client, idem, lease, lock, own, rbac, shard, watch.",
             "Faults: kill, kill:all, pause, partition:one|leader|majority|ring|one-way|bridge, loss,",
             "loss:PERCENT, disk-full, disk-low, power, torn-write, bitflip, clock, member, install, wipe,",
             "transfer; upgrade: from the version of --former to this one, half-way back, and forward again.",
-            "Of one role, as the workload client needs: kill|stop|restart|pause|isolate:leader|follower.",
-            "Of the workload own: worker:kill|pause|cut|retire|drain; kill:plan: the leader, during a plan.",
+            "By role, as the client workload needs: kill|stop|restart|pause|isolate:leader|follower.",
+            "For the own workload: worker:kill|pause|cut|retire|drain; kill:plan: the leader, during a plan.",
             "Workload mirror runs alone, on two regions of --nodes each (also 1). Its faults: failover,",
             "failover:kill, region:kill|pause, link:one-way|cut; each comes once, however short the time.",
             "",
@@ -66,7 +67,7 @@ public final class RunCommand implements Callable<Integer> {
             names = "--workload",
             paramLabel = "NAME",
             split = ",",
-            description = "Several share the rate, in one run. Default: register.")
+            description = "Workloads; several share the rate in one run. Default: register.")
     List<String> workloads = new ArrayList<>();
 
     @Option(
@@ -82,7 +83,8 @@ public final class RunCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "N", description = "3, 5 or 7. Default: ${DEFAULT-VALUE}.")
     int nodes = 3;
 
-    @Option(names = "--time-limit", paramLabel = "SECONDS", description = "Of the load. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--time-limit", paramLabel = "SECONDS", description =
+            "Duration of the load. Default: ${DEFAULT-VALUE}.")
     int timeLimit = 60;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second. Default: ${DEFAULT-VALUE}.")
@@ -98,17 +100,17 @@ public final class RunCommand implements Callable<Integer> {
             names = "--transport",
             paramLabel = "NAME",
             description =
-                    "Of the clients: auto, http3, http2, grpc, or mixed: http3 and grpc. Default: ${DEFAULT-VALUE}.")
+                    "Client transport: auto, http3, http2, grpc, or mixed: http3 and grpc. Default: ${DEFAULT-VALUE}.")
     String transport = "mixed";
 
-    @Option(names = "--seed", paramLabel = "N", description = "Of operations and faults. Default: a random one.")
+    @Option(names = "--seed", paramLabel = "N", description = "Seed for operations and faults. Default: a random one.")
     @Nullable
     Long seed;
 
     @Option(
             names = "--quiet",
             paramLabel = "MS",
-            description = "Between two faults, before the first and after the last. Default: ${DEFAULT-VALUE}.")
+            description = "Pause between two faults, before the first and after the last. Default: ${DEFAULT-VALUE}.")
     long quietMs = OFTEN;
 
     @Option(
@@ -136,13 +138,13 @@ public final class RunCommand implements Callable<Integer> {
             names = "--applications",
             paramLabel = "N",
             description = "Writes per second by programs that use the client SDK as users do, one with the SDK of each"
-                    + " version: nothing of theirs may fail. Default: none.")
+                    + " version: none of their calls may fail. Default: none.")
     double applications;
 
     @Option(
             names = "--out",
             paramLabel = "DIR",
-            description = "New or empty directory for what is left of the run. Default: jepsen-runs/TIME-WORKLOAD.")
+            description = "New or empty directory for the results of the run. Default: jepsen-runs/TIME-WORKLOAD.")
     @Nullable
     Path out;
 
@@ -248,7 +250,7 @@ public final class RunCommand implements Callable<Integer> {
                     }
                 }
             }
-            if (former == null && options.hurtsBy(Nemeses.UPGRADE)) {
+            if (former == null && options.hasFault(Nemeses.UPGRADE)) {
                 throw wrong("--nemesis: " + Nemeses.UPGRADE + " needs --former, the version to begin with");
             }
             return options;

@@ -64,11 +64,11 @@ record RunOptions(
             }
         }
         throw new IllegalArgumentException(
-                "--concurrency: '" + text + "' is not 1–1000, nor as many per node as in 2n");
+                "--concurrency: '" + text + "' is neither 1–1000 nor a number per node such as 2n");
     }
 
     /** Whether that fault is requested, alone or with others. */
-    boolean hurtsBy(String fault) {
+    boolean hasFault(String fault) {
         return nemeses.stream()
                 .anyMatch(nemesis -> List.of(nemesis.split("\\+")).contains(fault));
     }

@@ -61,7 +61,7 @@ final class Watchers implements AutoCloseable {
         long start = System.nanoTime();
         while (!followers.stream().allMatch(Follower::hasBegun)) {
             if (System.nanoTime() - start > TimeUnit.MILLISECONDS.toNanos(START_LIMIT_MS)) {
-                throw new IllegalStateException("not every watch begins within " + START_LIMIT_MS + " ms");
+                throw new IllegalStateException("not every watch started within " + START_LIMIT_MS + " ms");
             }
             TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
         }

@@ -17,7 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** The processes that own shards, during a run: when the load begins and when it has ended, each shard has one. */
+/** The processes that own shards during a run. Every shard has a worker when the load begins and after it has ended. */
 final class Workers {
     private static final Duration START_LIMIT = Duration.ofSeconds(180);
     /** For how long a shard may have no owner after the recovery: generous, as the machine may be busy. */

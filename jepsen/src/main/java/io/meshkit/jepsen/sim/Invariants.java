@@ -74,7 +74,7 @@ final class Invariants {
         }
     }
 
-    /** Called when a client was told that its request made this revision. */
+    /** Called when a client was notified that its request made this revision. */
     void acknowledged(long revision, String requestId) {
         String other = acknowledged.putIfAbsent(revision, requestId);
         if (other != null && !other.equals(requestId)) {
@@ -133,10 +133,10 @@ final class Invariants {
                 throw new BrokenInvariant(
                         "request " + request.id + " had effect at revision " + other + " and " + revision);
             }
-            String told = acknowledged.get(revision);
-            if (told != null && !told.equals(audit.getRequestId())) {
-                throw new BrokenInvariant("revision " + revision + " was acknowledged to " + told + ", and is of "
-                        + audit.getRequestId());
+            String acknowledgedTo = acknowledged.get(revision);
+            if (acknowledgedTo != null && !acknowledgedTo.equals(audit.getRequestId())) {
+                throw new BrokenInvariant("revision " + revision + " was acknowledged to " + acknowledgedTo
+                        + ", and is of " + audit.getRequestId());
             }
         }
         if (effect.revisionAfter != revision || !Arrays.equals(effect.chainAfter, chain)) {

@@ -369,7 +369,7 @@ final class SimCluster implements SimWorld {
     public void installed(SimNode node) {
         LogPosition position = node.state.position();
         if (position.index() != node.commit()) {
-            throw new BrokenInvariant("n" + node.id + " took over a state of another index than it was told");
+            throw new BrokenInvariant("n" + node.id + " installed a state with a different index than announced");
         }
         watches.installed(node);
     }

@@ -41,7 +41,7 @@ class SimNode {
     /** Up to where a follower's log is known to match its leader's; reported once it is synced. */
     private long verified;
 
-    private long told;
+    private long notified;
     private long[] next = {};
     private long[] match = {};
     private long firstOfTerm;
@@ -174,7 +174,7 @@ class SimNode {
         commit = state.position().index();
         announced = commit;
         verified = commit;
-        told = 0;
+        notified = 0;
     }
 
     final void sync() {
@@ -211,7 +211,7 @@ class SimNode {
         if (newer > term) {
             term = newer;
             verified = 0;
-            told = 0;
+            notified = 0;
             stepDown();
         }
     }
@@ -312,7 +312,7 @@ class SimNode {
             }
         }
         verified = Math.max(verified, index);
-        told = Math.min(told, index - 1); // so that every request gets a reply
+        notified = Math.min(notified, index - 1); // so that every request gets a reply
         announced = Math.max(announced, Math.min(append.commit(), verified));
         commitTo(announced);
         progress();
@@ -366,7 +366,7 @@ class SimNode {
         commit = state.position().index();
         announced = Math.max(announced, commit);
         verified = Math.max(Math.min(verified, log.last()), commit);
-        told = 0;
+        notified = 0;
         world.installed(this);
         wakeReaders();
         progress();
@@ -376,8 +376,8 @@ class SimNode {
     private void progress() {
         if (!leads) {
             long known = Math.min(verified, acknowledgeable());
-            if (leader >= 0 && known > told) {
-                told = known;
+            if (leader >= 0 && known > notified) {
+                notified = known;
                 world.send(new Appended(id, leader, term, true, known));
             }
             return;
@@ -426,6 +426,6 @@ class SimNode {
         if (cause instanceof RegistryException error) {
             return error;
         }
-        throw new BrokenInvariant("a mutation failed in no way that the contract knows: " + cause, cause);
+        throw new BrokenInvariant("a mutation failed with an error that the contract does not define: " + cause, cause);
     }
 }

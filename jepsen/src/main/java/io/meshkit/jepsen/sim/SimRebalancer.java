@@ -8,8 +8,8 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.MoveShardsRequest;
 
 /**
- * Moves shards while its member leads. It models the registry's rebalancer, which has a thread of its own; what is to be done
- * the real domain says. Thread: one.
+ * Moves shards while its member leads. It models the registry's rebalancer, which has its own thread; the real domain
+ * decides what to do. Thread: one.
  */
 final class SimRebalancer {
     private static final String PRINCIPAL = "meshkit:rebalancer";

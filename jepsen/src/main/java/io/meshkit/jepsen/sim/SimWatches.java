@@ -68,7 +68,7 @@ final class SimWatches {
     void applied(SimNode node, List<AuditEntry> entries) {
         for (Watch watch : watches) {
             if (watch.node == node.id) {
-                entries.forEach(entry -> tell(watch, entry));
+                entries.forEach(entry -> deliver(watch, entry));
             }
         }
     }
@@ -94,12 +94,12 @@ final class SimWatches {
         for (long revision = watch.position + 1; revision <= node.state.revision(); revision++) {
             AuditEntry entry = Journal.get(node.state.view(), revision);
             if (entry != null) {
-                tell(watch, entry);
+                deliver(watch, entry);
             }
         }
     }
 
-    private void tell(Watch watch, AuditEntry entry) {
+    private void deliver(Watch watch, AuditEntry entry) {
         if (entry.getRevision() > watch.position) {
             watch.position = entry.getRevision();
             history.add(watch.process, EventType.INFO, "watch-event", null, SimHistory.row(entry), new JsonObject());

@@ -110,7 +110,7 @@ class SimWorkers {
         }
     }
 
-    /** Everybody stops; nothing is told to the registry. */
+    /** All workers stop without notifying the registry. */
     final void end() {
         for (Worker worker : workers) {
             stopInTime(worker);
@@ -151,7 +151,7 @@ class SimWorkers {
                 }));
     }
 
-    /** Lets go what others shall have, and claims what it shall have. */
+    /** Releases the shards that others own, and claims its own. */
     private void follow(Worker worker, SimNode near, SimNode leader) {
         if (worker.lease == 0 || clock.nanos() >= worker.untilNanos) {
             return;
@@ -277,7 +277,7 @@ class SimWorkers {
         return "own-" + ++made;
     }
 
-    /** Whoever is refused, or gets no answer, tries again with a later step. */
+    /** A worker that is refused, or gets no answer, tries again with a later step. */
     private <R extends Message> void ask(SimNode leader, Command command, Class<R> type, Consumer<R> then) {
         var unused = leader.propose(command, DEADLINE_MS)
                 .thenAccept(outcome -> invariants.guard(() -> {

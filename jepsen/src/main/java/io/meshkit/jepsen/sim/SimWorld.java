@@ -1,6 +1,6 @@
 package io.meshkit.jepsen.sim;
 
-/** The environment of members, which is also told of their changes. */
+/** The environment of the members, which is also notified of their changes. */
 interface SimWorld {
     void send(SimMessage message);
 

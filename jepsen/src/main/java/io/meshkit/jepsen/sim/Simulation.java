@@ -64,7 +64,7 @@ public final class Simulation {
             return result(Optional.of(e.getMessage() + " (" + at + ")"), List.of());
         } catch (RuntimeException e) {
             // The domain stops a replica by throwing; any other exception is a bug in a member.
-            return result(Optional.of("a member broke: " + e + " (" + at + ")"), List.of());
+            return result(Optional.of("a member crashed: " + e + " (" + at + ")"), List.of());
         }
         List<Judgement> judgements = judge();
         Optional<String> failure = judgements.stream()

@@ -28,8 +28,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Plans that move shards to and fro: they are made, approved, paused, resumed, cancelled and rolled back at random, one verb
- * at a time, with some time between them, so that every state lasts for a while. Thread-safe.
+ * Drives plans that move shards back and forth: they are created, approved, paused, resumed, cancelled and rolled back
+ * at random, one RPC at a time, with pauses so that every state lasts for a while. Thread-safe.
  */
 final class PlanVerbs {
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
@@ -54,7 +54,7 @@ final class PlanVerbs {
         this.random = random;
     }
 
-    /** The next verb, if it is time for one. */
+    /** The next RPC, if it is time for one. */
     synchronized @Nullable Op next() {
         long now = System.nanoTime() - startNanos;
         if (asking || now < nextNanos) {
@@ -112,7 +112,7 @@ final class PlanVerbs {
         asking = false;
         nextNanos = System.nanoTime() - startNanos + PAUSE_NANOS;
         if (!known) {
-            // What there is now, the next read tells.
+            // The next read shows the current state.
             open = RebalancePlan.getDefaultInstance();
         }
     }

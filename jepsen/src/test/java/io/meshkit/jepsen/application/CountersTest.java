@@ -19,42 +19,42 @@ class CountersTest {
     }
 
     @Test
-    void told_eachOnce_isWell() throws Exception {
-        counters.told("a", 1);
+    void delivered_eachOnce_isWell() throws Exception {
+        counters.delivered("a", 1);
         counters.acknowledged("a", 1);
-        counters.told("a", 2);
+        counters.delivered("a", 2);
         counters.acknowledged("a", 2);
-        counters.awaitTold(1);
+        counters.awaitDelivered(1);
         counters.found("a", 2);
 
         assertThat(troubles()).isEmpty();
     }
 
     @Test
-    void told_twiceOrWithAGap_isTrouble() {
-        counters.told("a", 1);
-        counters.told("a", 1);
-        counters.told("a", 3);
+    void delivered_twiceOrWithAGap_isTrouble() {
+        counters.delivered("a", 1);
+        counters.delivered("a", 1);
+        counters.delivered("a", 3);
 
-        assertThat(troubles()).hasSize(2).first().asString().contains("told of a 1 after 1");
-        assertThat(troubles().get(1)).contains("left out a 2");
+        assertThat(troubles()).hasSize(2).first().asString().contains("delivered a 1 after 1");
+        assertThat(troubles().get(1)).contains("skipped a 2");
     }
 
     @Test
-    void told_withoutWhatNobodyKnows_isWell() {
-        counters.told("a", 1);
+    void delivered_withoutWhatNobodyKnows_isWell() {
+        counters.delivered("a", 1);
         counters.doubtful("a", 2);
-        counters.told("a", 3);
+        counters.delivered("a", 3);
 
         assertThat(troubles()).isEmpty();
     }
 
     @Test
-    void awaitTold_neverTold_isTrouble() throws Exception {
+    void awaitDelivered_neverDelivered_isTrouble() throws Exception {
         counters.acknowledged("a", 1);
-        counters.awaitTold(1);
+        counters.awaitDelivered(1);
 
-        assertThat(troubles()).singleElement().asString().contains("never told of a 1");
+        assertThat(troubles()).singleElement().asString().contains("never delivered a 1");
     }
 
     @Test
@@ -75,7 +75,7 @@ class CountersTest {
         account.ready();
         account.written(12);
         account.written(7);
-        account.told();
+        account.delivered();
         account.done();
 
         Lines lines = Lines.of(printed.toString(StandardCharsets.UTF_8).lines().toList());

@@ -16,7 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real Ratis, hurt at exact places under load: every history must be linearizable, and every fault must have shown. */
+/** Injects faults at exact places into real Ratis under load: histories must be linearizable, and faults must show. */
 class InJvmFaultsTest {
     private static final SnapshotPolicy SELDOM = new SnapshotPolicy(100_000, Duration.ofMinutes(10), 200_000, 1 << 20);
     private static final long OPERATIONS = 150;
@@ -89,7 +89,7 @@ class InJvmFaultsTest {
             quorum.stop(behind);
             clients.start().awaitAcknowledged(4 * OPERATIONS);
             RatisReplica leader = quorum.leader();
-            // A leader holds log for a member that answered just now; nor may whoever leads later have it.
+            // A leader holds log for a member that answered just now; nor may a later leader have it.
             long missed = leader.applied().index();
             InJvmQuorum.await(
                     "the log that it misses to be dropped",

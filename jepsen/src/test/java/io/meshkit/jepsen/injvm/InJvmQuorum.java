@@ -53,7 +53,7 @@ final class InJvmQuorum implements AutoCloseable {
     /** Reasons for which a member would have halted. */
     final List<String> fatals = Collections.synchronizedList(new ArrayList<>());
 
-    /** Who fetched a checkpoint. */
+    /** The members that fetched a checkpoint. */
     final List<NodeId> fetches = Collections.synchronizedList(new ArrayList<>());
 
     InJvmQuorum(Path root, SnapshotPolicy snapshots) throws Exception {

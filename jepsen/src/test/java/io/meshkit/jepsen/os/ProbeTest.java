@@ -19,7 +19,7 @@ class ProbeTest {
         assertThat(found.has(Capability.VETH)).isTrue();
         assertThat(found.whyNot(Set.of(Capability.VETH, Capability.TMPFS))).isNull();
         assertThat(found.whyNot(Set.of(Capability.NFTABLES))).isEqualTo("nft: nft: not found.");
-        assertThat(found.whyNot(Set.of(Capability.LOOP))).contains("said nothing");
+        assertThat(found.whyNot(Set.of(Capability.LOOP))).contains("reported nothing");
         assertThat(found.toTable()).contains("veth        yes").contains("nft         no   nft: not found.");
     }
 }

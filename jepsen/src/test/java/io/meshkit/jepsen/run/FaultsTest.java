@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 class FaultsTest {
     private final BlockingQueue<String> happened = new LinkedBlockingQueue<>();
 
-    /** Hurts nothing, and says when it would. */
+    /** Injects no fault, and records when it would. */
     private final class Telling implements Nemesis, Injection {
         @Override
         public String name() {

@@ -57,7 +57,7 @@ class RunCommandTest {
                 "--transport=smoke|transport must be one of",
                 "--nemesis=kill,upgrade+pause|needs --former",
                 "--nemesis=kill+worker:pause|needs --workload own",
-                "--former=src|is no distribution",
+                "--former=src|is not a distribution",
                 "--applications=-1|--applications must not be negative",
                 "--unknown=1|--unknown"
             })

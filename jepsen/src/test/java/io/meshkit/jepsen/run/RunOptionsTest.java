@@ -60,7 +60,7 @@ class RunOptionsTest {
 
     @ParameterizedTest
     @CsvSource({"upgrade,true", "upgrade+kill,true", "kill+upgrade,true", "kill,false"})
-    void hurtsBy_aloneOrWithOthers(String nemesis, boolean expected) {
-        assertThat(options(nemesis, List.of()).hurtsBy("upgrade")).isEqualTo(expected);
+    void hasFault_aloneOrWithOthers(String nemesis, boolean expected) {
+        assertThat(options(nemesis, List.of()).hasFault("upgrade")).isEqualTo(expected);
     }
 }

@@ -150,7 +150,7 @@ enum Bug {
         @Override
         void followStore() {}
     }),
-    /** A member votes for whoever asks, however little he has. */
+    /** A member votes for any candidate, however short its log is. */
     VOTES_FOR_SHORT_LOGS((id, nodes, world) -> new SimNode(id, nodes, world, new SimState()) {
         @Override
         boolean votesFor(long candidateTerm, long lastTerm, long lastIndex) {
@@ -164,7 +164,7 @@ enum Bug {
             work(worker, shard.getShardId(), shard.getOwnerEpoch());
         }
     })),
-    /** A worker that is not heard of works on until it hears that its lease has ended. */
+    /** A worker that is not heard of works on until it hears that its lease has expired. */
     DRAIN_AFTER_RECONNECT(withWorkers((history, invariants, clock) -> new SimWorkers(history, invariants, clock) {
         @Override
         long untilNanos(long sentNanos) {
@@ -272,7 +272,7 @@ enum Bug {
         }
     }
 
-    /** Plans under way that no change has touched in this term, and their shards, as they were when the plan was made. */
+    /** Running plans that no change has touched in this term, and their shards, as they were when the plan was made. */
     private static final class ReplayingView extends ForwardingView {
         private final StoreView state;
         private final long term;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Whoever breaks a member so is caught, within a bounded number of schedules, by a schedule that a person can read. */
+/** Each of these bugs is caught, within a bounded number of schedules, by a schedule that a person can read. */
 class BugZooTest {
     private static final long SEED = 1;
     private static final int STEPS = 120;

@@ -119,7 +119,7 @@ class SimulationProperties {
         assertThat(Schedule.parse(schedule.toJson())).isEqualTo(schedule);
     }
 
-    /** A leader that does not know that it is deposed, and has only snapshots to send, must be told so. */
+    /** A leader that does not know that it is deposed, and has only snapshots to send, must be notified. */
     @Example
     void deposedLeaderWithAPurgedLog_comesToRest() {
         Schedule schedule = new Schedule(

@@ -11,7 +11,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/** What forced failovers have lost is exactly what the former primaries list, and as much as they say. */
+/** The former primaries list exactly the changes that forced failovers have lost, and report the right count. */
 public final class ListedLosses implements Checker {
     private static final String JUDGED = "changes";
 

@@ -21,8 +21,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the regions of a history have written, as a tree: each change names the position before it. The branch that leads to the
- * greatest position has survived. So what was lost is known from the audit logs, without asking the regions for it.
+ * Models what the regions of a history have written as a tree, in which each change names the position before it. The
+ * branch that leads to the greatest position has survived. So the audit logs show what was lost, without asking the
+ * regions.
  */
 final class Mirror {
     record Position(long epoch, long sequence) implements Comparable<Position> {
@@ -80,7 +81,7 @@ final class Mirror {
 
     private final List<Event> notes;
     private final Map<String, List<Change>> byRequest = new HashMap<>();
-    private final Map<Position, Event> toldBy = new HashMap<>();
+    private final Map<Position, Event> reportedBy = new HashMap<>();
     private final Set<Position> survived = new HashSet<>();
 
     Mirror(History history) {
@@ -118,7 +119,7 @@ final class Mirror {
             if (change != null
                     && change.origin().equals(region(event))
                     && written.putIfAbsent(change.after(), change) == null) {
-                toldBy.put(change.after(), event);
+                reportedBy.put(change.after(), event);
                 byRequest
                         .computeIfAbsent(change.request(), any -> new ArrayList<>())
                         .add(change);
@@ -178,6 +179,6 @@ final class Mirror {
 
     /** The part of a log that has a written change. */
     List<Event> events(Change change) {
-        return List.of(Objects.requireNonNull(toldBy.get(change.after())));
+        return List.of(Objects.requireNonNull(reportedBy.get(change.after())));
     }
 }

@@ -15,8 +15,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Epochs grow, only an epoch's primary writes under it, and a write that begins after a promotion is not taken under an earlier
- * epoch. A primary that was replaced by force takes writes until it hears of that: each of them must be among its listed losses.
+ * Epochs grow, only an epoch's primary writes under it, and a write that begins after a promotion is not accepted under
+ * an earlier epoch. A primary that was replaced by force accepts writes until it learns of that; each of them must be
+ * among its listed losses.
  */
 public final class OldEpochs implements Checker {
     private static final String JUDGED = "accepted writes";

@@ -17,7 +17,10 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** A region repeats the other's changes in order, each once and unchanged, and its records are what those changes give. */
+/**
+ * A region replays the other's changes in order, each once and unchanged, and its records are the result of those
+ * changes.
+ */
 public final class Prefix implements Checker {
     private static final String JUDGED = "replicated changes";
 
@@ -37,7 +40,7 @@ public final class Prefix implements Checker {
             for (Row row : mirror.logs.getOrDefault(Mirror.region(sample), List.of())) {
                 last = row.revision() <= revision ? row.change() : last;
             }
-            // Between a copy of all records and the next change, the log does not tell the position.
+            // Between a copy of all records and the next change, the log does not show the position.
             if (last != null) {
                 compare(findings, mirror, sample, last.after());
             }
@@ -59,7 +62,7 @@ public final class Prefix implements Checker {
                 Change original = mirror.written.get(change.after());
                 if (!change.equals(original)) {
                     findings.violation(
-                            "a region has a change that its origin has not",
+                            "a region has a change that its origin does not have",
                             List.of(row.event()),
                             region + " has " + change + "; written was " + original);
                 } else if (previous != null && !previous.after().equals(change.before())) {

@@ -15,8 +15,9 @@ import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /**
- * After each failover the one unchanged client writes under the new epoch. The evidence says how soon: of a planned failover the
- * longest time without an acknowledgement, of a forced one the time from the command. It sets no limit, which depends on the machine.
+ * After each failover, the same client writes under the new epoch without being reconfigured. The evidence reports how
+ * soon: for a planned failover the longest time without an acknowledgement, for a forced one the time since the
+ * command. No limit is enforced, because the time depends on the machine.
  */
 public final class WritesResume implements Checker {
     private static final String JUDGED = "writes of the one client";

@@ -18,9 +18,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The registry accepts no write of a shard's former owner. In the order of revisions, the epochs of accepted writes and of
- * holders that were read never fall; and whoever begins a write after a successor has begun to work is refused. An epoch
- * belongs to one process.
+ * The registry accepts no write of a shard's former owner. In the order of revisions, the epochs of accepted writes and
+ * of holders that were read never fall; and a write that begins after a successor has begun to work is refused. An
+ * epoch belongs to one process.
  */
 public final class FormerOwners implements Checker {
     private static final String WRITES = "accepted writes";
@@ -107,7 +107,7 @@ public final class FormerOwners implements Checker {
                     events.add(tenure.first());
                     events.sort(Comparator.comparingLong(io.meshkit.jepsen.history.Event::index));
                     findings.violation(
-                            "a former owner of shard " + shard + " was let in: " + attempt.text("worker"),
+                            "a former owner of shard " + shard + " was accepted: " + attempt.text("worker"),
                             events,
                             tenure.worker() + " already worked on it under epoch " + tenure.epoch()
                                     + " when the write under epoch " + epoch + " began");

@@ -60,10 +60,10 @@ public final class OwnedAgain implements Checker {
     }
 
     private static void judge(Findings findings, TreeMap<String, List<Tenure>> tenures, Event healed, Event end) {
-        JsonObject told = Members.object(end.value());
-        long boundNanos = TimeUnit.MILLISECONDS.toNanos(Members.number(told, "boundMs"));
-        if (!(told.get(SHARDS) instanceof JsonArray shards)) {
-            throw new HistoryException("shards must be an array in " + told);
+        JsonObject fields = Members.object(end.value());
+        long boundNanos = TimeUnit.MILLISECONDS.toNanos(Members.number(fields, "boundMs"));
+        if (!(fields.get(SHARDS) instanceof JsonArray shards)) {
+            throw new HistoryException("shards must be an array in " + fields);
         }
         long longest = 0;
         for (JsonElement each : shards) {
@@ -101,7 +101,7 @@ public final class OwnedAgain implements Checker {
     private static void forsaken(Findings findings, String shard, Gap gap, long boundNanos, Event healed, Event end) {
         Tenure before = gap.before();
         findings.violation(
-                "shard " + shard + " was nobody's for too long",
+                "shard " + shard + " had no owner for too long",
                 before == null || before.last().index() > end.index()
                         ? List.of(healed, end)
                         : List.of(healed, before.last(), end).stream()

@@ -20,8 +20,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Every rebalance plan comes to its end, and no move of it is made twice: one that has ended stays so, and each beginning
- * is an attempt of its own. Judges the changes of all plans, as {@code plans-read} has them.
+ * Every rebalance plan finishes, and none of its moves is made twice: a finished move stays finished, and each start is
+ * a new attempt. Checks the changes of all plans, as {@code plans-read} reports them.
  */
 public final class PlansEnd implements Checker {
     private static final String PLANS = "plans";
@@ -91,11 +91,12 @@ public final class PlansEnd implements Checker {
             if (!ended && isAwaited) {
                 violation(
                         findings,
-                        "plan " + plan + " does not end",
+                        "plan " + plan + " does not finish",
                         List.of(
                                 "revision " + Members.number(change, "rev") + " is its last: "
                                         + Members.text(change, "state"),
-                                "⇒ it was made by revision " + awaited + ", and has moves under way to the end"),
+                                "⇒ it was made by revision " + awaited
+                                        + ", and still has moves in progress at the end"),
                         read);
             }
         });
@@ -107,7 +108,7 @@ public final class PlansEnd implements Checker {
         }
         String wrong = null;
         if (ENDED.contains(before.state()) && !before.state().equals(step.state())) {
-            wrong = "it had ended";
+            wrong = "it had finished";
         } else if (step.state().equals(MOVING)) {
             boolean isSame = before.state().equals(MOVING)
                     && Objects.equals(before.move().get("epoch"), step.move().get("epoch"))

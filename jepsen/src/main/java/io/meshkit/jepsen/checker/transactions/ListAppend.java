@@ -165,6 +165,6 @@ public final class ListAppend implements Checker {
                     + edge.reason().name().toLowerCase(java.util.Locale.ROOT) + ")");
         }
         lines.add("⇒ each of them would have to come before itself");
-        findings.violation(new Counterexample("transactions in a circle (" + cycle.name() + ")", lines, indexes));
+        findings.violation(new Counterexample("transactions in a cycle (" + cycle.name() + ")", lines, indexes));
     }
 }

@@ -98,7 +98,7 @@ final class VersionOrders {
             findings.violation(
                     "two reads of one list do not fit together (incompatible order)",
                     Attempt.events(longestReader.attempt(), txn.attempt()),
-                    elements + " is no beginning of " + longest + " in " + key);
+                    elements + " is not a prefix of " + longest + " in " + key);
         }
         if (elements.size() != elements.stream().distinct().count()) {
             violation(findings, "one append happened twice", txn, key + " was " + elements);

@@ -25,7 +25,7 @@ class MirrorTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            18 | "value":2            | "value":9        | target-is-prefix      | that its origin has not
+            18 | "value":2            | "value":9        | target-is-prefix      | that its origin does not have
             18 | ."rev":2.*?}]},      | ''               | target-is-prefix      | left out or repeated
             18 | (."rev":2.*?}]},)    | $1$1             | target-is-prefix      | left out or repeated
             5  | "a":1                | "a":1,"b":2      | target-is-prefix      | not those of its position
