@@ -12,7 +12,7 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
-/** Output of {@code -v}: one line on standard error per call, with the verb and {@code key=value} pairs. */
+/** Output of {@code -v}: one line on standard error per call, with the RPC and {@code key=value} pairs. */
 final class CallTrace {
     private final Streams streams;
 

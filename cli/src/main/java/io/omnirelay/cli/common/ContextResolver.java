@@ -80,7 +80,7 @@ public record ContextResolver(Path clientYaml, By by) {
             }
         }
         if (directory == null) {
-            throw new IllegalStateException(clientYaml + " is in no directory");
+            throw new IllegalStateException(clientYaml + " has no parent directory");
         }
         return directory;
     }
@@ -89,8 +89,8 @@ public record ContextResolver(Path clientYaml, By by) {
     public void tell(Streams streams) {
         if (by == By.STARTED_LAST) {
             streams.err()
-                    .println("note: this is about the quorum in " + directory()
-                            + ", which was started last; --context or " + VARIABLE + " names another");
+                    .println("note: using the quorum in " + directory()
+                            + ", which was started last; --context or " + VARIABLE + " selects another");
             streams.err().flush();
         }
     }
@@ -123,8 +123,8 @@ public record ContextResolver(Path clientYaml, By by) {
 
     private String hint() {
         return by == By.DEFAULT
-                ? "Start one with `omnirelay quorum up`, or name one with --context or " + VARIABLE + "."
-                : "Name the client.yaml of a quorum, or its directory.";
+                ? "Start one with `omnirelay quorum up`, or select one with --context or " + VARIABLE + "."
+                : "Specify the client.yaml of a quorum, or its directory.";
     }
 
     /** Whether both are the same file, even by different links. */

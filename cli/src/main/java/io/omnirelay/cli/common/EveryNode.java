@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** For what each node has of its own: all of them are asked, or the one of {@code --node}. */
+/** Queries node-local data on every node, or only on the one that {@code --node} names. */
 public record EveryNode(GlobalOptions global, Streams streams) {
     /** Asks each node, and shows the answers and errors. Returns the exit code of the first error, else 0. */
     public <Q extends Message, R extends Message> int ask(

@@ -27,14 +27,14 @@ public final class GlobalOptions {
     @Nullable
     String context;
 
-    @Option(names = "--json", scope = ScopeType.INHERIT, description = "As --output json.")
+    @Option(names = "--json", scope = ScopeType.INHERIT, description = "Same as --output json.")
     boolean json;
 
     @Option(
             names = "--output",
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description = "table (default), wide (with every column), name (nothing else), json or yaml.")
+            description = "Output format: table (default), wide (all columns), name (names only), json or yaml.")
     @Nullable
     String output;
 
@@ -42,7 +42,7 @@ public final class GlobalOptions {
             names = "--timeout",
             paramLabel = "TIME",
             scope = ScopeType.INHERIT,
-            description = "Limit for each call with its retries: 500ms, 10s (default), 2m.")
+            description = "Time limit for each call, including retries: 500ms, 10s (default), 2m.")
     @Nullable
     String timeout;
 
@@ -50,7 +50,7 @@ public final class GlobalOptions {
             names = "--consistency",
             paramLabel = "LEVEL",
             scope = ScopeType.INHERIT,
-            description = "Of reads: linearizable (default), local, at-least:REVISION or bounded:TIME.")
+            description = "Read consistency: linearizable (default), local, at-least:REVISION or bounded:TIME.")
     @Nullable
     String consistency;
 
@@ -58,7 +58,7 @@ public final class GlobalOptions {
             names = "--node",
             paramLabel = "NODE",
             scope = ScopeType.INHERIT,
-            description = "Ask this node only, for example node-2.")
+            description = "Send calls to this node only, for example node-2.")
     @Nullable
     String node;
 
@@ -66,17 +66,19 @@ public final class GlobalOptions {
             names = "--transport",
             paramLabel = "NAME",
             scope = ScopeType.INHERIT,
-            description = "auto (HTTP/3, and HTTP/2 where that does not work), http3 or grpc-h3 (gRPC over HTTP/3),"
-                    + " http2 (gRPC over HTTP/2, HTTPS port) or grpc (gRPC port). Default: $$OMNIRELAY_TRANSPORT, then"
-                    + " what client.yaml says, then auto.")
+            description =
+                    "auto (HTTP/3, falling back to HTTP/2), http3 or grpc-h3 (gRPC over HTTP/3), http2 (gRPC over"
+                            + " HTTP/2, HTTPS port) or grpc (gRPC port). Default: $$OMNIRELAY_TRANSPORT, then the"
+                            + " setting in client.yaml, then auto.")
     @Nullable
     String transport;
 
     @Option(
             names = {"-v", "--verbose"},
             scope = ScopeType.INHERIT,
-            description = "Say on standard error how each answer came: node, protocol, encoding, time, request id,"
-                    + " revision, and why not by HTTP/3.")
+            description =
+                    "Print details of each call to standard error: node, protocol, encoding, time, request id,"
+                            + " revision, and why HTTP/3 was not used.")
     boolean verbose;
 
     public Format format() {

@@ -29,7 +29,7 @@ public final class Masks {
         }
     }
 
-    /** The fields that differ, except the id and those with verbs of their own. */
+    /** The fields that differ, except the id and those with RPCs of their own. */
     public static FieldMask ofDifference(Message wanted, Message held) {
         FieldMask.Builder mask = FieldMask.newBuilder();
         for (FieldDescriptor field : wanted.getDescriptorForType().getFields()) {
@@ -66,7 +66,7 @@ public final class Masks {
     public FieldMask build() {
         if (paths.isEmpty()) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "nothing to update", "Name at least one field, or a --file.");
+                    ErrorCode.INVALID_REQUEST, "nothing to update", "Specify at least one field, or --file.");
         }
         return FieldMask.newBuilder().addAllPaths(paths).build();
     }

@@ -16,7 +16,7 @@ public final class OptionValues {
         java.util.regex.Matcher matcher =
                 java.util.regex.Pattern.compile("(\\d{1,9})(ms|s|m|h|d)?").matcher(text);
         if (!matcher.matches() || Long.parseLong(matcher.group(1)) == 0) {
-            throw invalid(option, text, "a time such as 500ms, 10s, 2m, 12h or 30d");
+            throw invalid(option, text, "a duration such as 500ms, 10s, 2m, 12h or 30d");
         }
         long number = Long.parseLong(matcher.group(1));
         String unit = matcher.group(2) == null ? "s" : matcher.group(2);
@@ -35,6 +35,6 @@ public final class OptionValues {
 
     public static RegistryException invalid(String option, String value, String wanted) {
         return RegistryException.of(
-                ErrorCode.INVALID_REQUEST, option + ": '" + value + "' does not fit", "Give " + wanted + ".");
+                ErrorCode.INVALID_REQUEST, option + ": '" + value + "' is not valid", "Specify " + wanted + ".");
     }
 }

@@ -14,13 +14,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Asks the registry again and again until something has come to pass, and shows what it waits for.
+ * Polls the registry until a condition holds, and shows what it is waiting for.
  *
- * <p>It outlasts elections. It gives up after the time limit, or without one when nothing has changed for a while.
- * Thread: one, except for {@link #stop}.
+ * <p>It keeps polling through elections. It gives up after the time limit or, if there is none, when nothing has
+ * changed for a while. Thread: one, except for {@link #stop}.
  */
 public final class Poller {
-    /** Without a limit: so long nothing may change. A script would else wait for ever for something that nobody does. */
+    /** Without a time limit, how long to wait for progress. Otherwise a script could wait forever. */
     private static final Duration UNCHANGED_MAX = Duration.ofMinutes(5);
 
     private static final long TICK_MS = 250;
@@ -45,11 +45,11 @@ public final class Poller {
     /** Ends the waiting soon. Thread: any. */
     public void stop() {
         stopped.countDown();
-        // Whoever stops it has something to say.
+        // The caller that stops the wait reports why.
         progress.clear();
     }
 
-    /** Makes room for a line that stays. */
+    /** Clears the progress line, so that a permanent line can be printed. */
     void clearLine() {
         progress.clear();
     }
@@ -116,6 +116,7 @@ public final class Poller {
                 (limit == null ? "nothing has changed for " : "not done after ")
                         + Names.of(Durations.fromMillis(waited.toMillis())) + ": "
                         + missing.said(),
-                "It goes on without this command. To wait again, repeat it, with a longer --timeout if need be.");
+                "The operation continues without this command. To wait again, repeat the command, with a longer"
+                        + " --timeout if needed.");
     }
 }

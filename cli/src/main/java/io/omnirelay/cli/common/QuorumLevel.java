@@ -5,7 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
 
-/** Whether all members of the quorum can do what a version has added. */
+/** Checks whether the quorum's feature level allows the features of a newer version. */
 public final class QuorumLevel {
     /** What came after the first release. */
     private static final int SECOND = 2;
@@ -34,7 +34,7 @@ public final class QuorumLevel {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     what + " needs feature level " + PEER_ROLES
-                            + ", and the right to read the quorum's status to check that",
+                            + ", and permission to read the quorum's status to check the level",
                     "Upgrade all members and finalize the upgrade; see: omnirelay quorum status.");
         }
     }

@@ -75,7 +75,7 @@ public final class RegistryClock {
                     .println("note: the clock of this machine is "
                             + Names.of(Durations.fromMillis(difference.abs().toMillis()))
                             + (difference.isNegative() ? " ahead of" : " behind") + " that of " + answer.getNode()
-                            + ": times count from the registry's");
+                            + ": relative times use the registry's clock");
         }
         return difference;
     }

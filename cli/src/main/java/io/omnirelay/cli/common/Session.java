@@ -173,7 +173,7 @@ public final class Session implements AutoCloseable {
         return settings;
     }
 
-    /** Calls a read or a node verb with the requested consistency. */
+    /** Calls a read or a node RPC with the requested consistency. */
     public <Q extends Message, R extends Message> R call(MethodDescriptor<Q, R> method, Q request) {
         return client.call(method, reading(request), settings);
     }

@@ -75,7 +75,7 @@ public record StateDirectory(Path path) {
             throw RegistryException.of(
                     ErrorCode.INTERNAL,
                     "cannot write to the state directory " + path + ": " + FileTrouble.reason(e),
-                    "Name a directory that can be written with OMNIRELAY_STATE_DIR.",
+                    "Set OMNIRELAY_STATE_DIR to a writable directory.",
                     e);
         }
     }

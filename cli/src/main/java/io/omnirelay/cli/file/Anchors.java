@@ -47,7 +47,7 @@ final class Anchors {
             merge(mapping);
         }
         if (size > NODES_MAX) {
-            faults.add(node, "", "has more than " + NODES_MAX + " values once its aliases are written out");
+            faults.add(node, "", "has more than " + NODES_MAX + " values after expanding its aliases");
             faults.throwIfAny();
         }
         open.remove(node);

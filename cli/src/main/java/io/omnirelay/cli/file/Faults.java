@@ -67,7 +67,7 @@ public final class Faults {
         if (texts.size() == 1) {
             message += texts.get(0);
         } else {
-            message += texts.size() + " faults:\n  "
+            message += texts.size() + " errors:\n  "
                     + String.join("\n  ", texts.subList(0, Math.min(SHOWN_MAX, texts.size())));
         }
         if (texts.size() > SHOWN_MAX) {

@@ -150,7 +150,7 @@ public final class MeshFile implements AutoCloseable {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     text.name() + " is cut off: it is an export without its last line, " + LAST_LINE,
-                    "Nothing was sent. Take a whole one; to import what is there, remove the first line.");
+                    "Nothing was sent. Use a complete export; to import this file anyway, remove its first line.");
         }
         Faults faults = new Faults(text.name());
         Map<RecordKind, Map<String, Integer>> lines = new EnumMap<>(RecordKind.class);
@@ -247,7 +247,7 @@ public final class MeshFile implements AutoCloseable {
                     .filter(cluster -> cluster.getDependenciesList().stream().noneMatch(byId::containsKey))
                     .toList();
             if (next.isEmpty()) {
-                faults.add(tree, RecordKind.CLUSTER.key(), "dependencies go round in a circle: " + byId.keySet());
+                faults.add(tree, RecordKind.CLUSTER.key(), "dependency cycle: " + byId.keySet());
                 return;
             }
             next.forEach(cluster -> byId.remove(cluster.getId()));

@@ -155,7 +155,7 @@ public final class MessageReader {
             return null;
         }
         if (isNull(node)) {
-            faults.add(node, path, "null is no value of a list or a mapping: leave it out, or quote it if it is text");
+            faults.add(node, path, "null is not allowed in a list or a mapping: remove it, or quote it if it is text");
             return null;
         }
         String text = scalar.getValue();
@@ -175,7 +175,8 @@ public final class MessageReader {
             faults.add(node, path, e.detail().getMessage() + ". " + e.detail().getHint());
         } catch (IllegalArgumentException | ArithmeticException e) {
             faults.add(
-                    node, path, "'" + text + "' is no " + field.getType().name().toLowerCase(java.util.Locale.ROOT));
+                    node, path, "'" + text
+                            + "' is not a valid " + field.getType().name().toLowerCase(java.util.Locale.ROOT));
         }
         return null;
     }
@@ -206,7 +207,7 @@ public final class MessageReader {
             faults.add(
                     node,
                     path,
-                    "'" + text(node) + "' is no " + field.getMessageType().getName());
+                    "'" + text(node) + "' is not a valid " + field.getMessageType().getName());
             return null;
         }
         Message.Builder builder = parent.newBuilderForField(field);

@@ -97,8 +97,8 @@ public enum RecordKind {
                 List<String> all = Stream.of(values()).map(RecordKind::key).toList();
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
-                        "there are no records called " + key,
-                        "Some of: " + String.join(",", all) + ".");
+                        "unknown record kind " + key,
+                        "Choose from: " + String.join(",", all) + ".");
             }
             kinds.add(kind);
         }

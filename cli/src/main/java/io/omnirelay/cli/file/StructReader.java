@@ -84,8 +84,9 @@ public final class StructReader {
                 faults.add(
                         scalar,
                         path,
-                        text + " is text to some readers of YAML and something else to others: quote it if it is text,"
-                                + " else write true, false or a plain decimal number");
+                        text
+                                + " is ambiguous, because only some YAML parsers read it as text: quote it if it is"
+                                + " text, else write true, false or a plain decimal number");
         }
         return value.build();
     }

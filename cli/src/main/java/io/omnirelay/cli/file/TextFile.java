@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Text that can be read repeatedly from its beginning, whatever its source: input from a pipe is copied to disk. */
 final class TextFile implements AutoCloseable {
-    private static final String HINT = "Name a file of YAML or JSON, or - for standard input.";
+    private static final String HINT = "Specify a YAML or JSON file, or - for standard input.";
 
     private final String name;
     private final Path path;

@@ -51,7 +51,7 @@ public final class YamlText {
                     throw RegistryException.of(
                             ErrorCode.INVALID_REQUEST,
                             file + " is larger than " + (BYTES_MAX >> 20) + " MiB",
-                            "A file of records is taken in any size: omnirelay mesh import.");
+                            "For a file of records, use omnirelay mesh import, which has no size limit.");
                 }
             }
             return read.toString();

@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 /** Options of every list. */
 public final class ListFlags {
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many records. Default: all.")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of records to show. Default: all.")
     public long limit = Long.MAX_VALUE;
 
     @Option(

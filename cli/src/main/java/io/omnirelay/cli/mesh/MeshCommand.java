@@ -65,7 +65,7 @@ public final class MeshCommand {
         return Session.open(global, streams);
     }
 
-    /** For what each region has of its own, such as its history. */
+    /** For data that is local to each region, such as its history. */
     public Session sessionOfOneRegion() {
         return Session.ofOneRegion(global, streams);
     }
@@ -111,7 +111,7 @@ public final class MeshCommand {
         return 0;
     }
 
-    /** As the other one, for a request or a table that needs the session's clock. */
+    /** Like the other overload, for a request or a table that needs the session's clock. */
     public <Q extends Message, R extends Message, E extends Message> void list(
             Session session, MethodDescriptor<Q, R> method, Q request, Class<E> type, Table<E> table, ListFlags flags) {
         Format format = global.format();
@@ -134,7 +134,7 @@ public final class MeshCommand {
     /**
      * Shows the list, and then every change, until Ctrl-C.
      *
-     * @param list the request of the list verb: its filters apply to the watch too
+     * @param list the request of the list RPC: its filters apply to the watch too
      */
     public <E extends Message> int watch(Message list, Watched<E> watched, ListFlags flags) {
         if (flags.limit != Long.MAX_VALUE) {
@@ -194,7 +194,7 @@ public final class MeshCommand {
         return 0;
     }
 
-    /** As the other one, for a request that needs the session's clock. */
+    /** Like the other overload, for a request that needs the session's clock. */
     public <Q extends Message, R extends Message> void mutate(
             Session session, MethodDescriptor<Q, R> method, Q request, MutationFlags flags) {
         shown(method, session.call(method, request, flags.options()));
@@ -229,7 +229,7 @@ public final class MeshCommand {
         print(response, () -> summary(done(method), response));
     }
 
-    /** Where text for people goes: apart from what programs read. */
+    /** The stream for human-readable text, separate from the output that programs read. */
     public PrintStream text() {
         return global.format() == Format.TABLE ? streams.out() : streams.err();
     }
@@ -243,7 +243,7 @@ public final class MeshCommand {
         }
     }
 
-    /** The participle for a change by this verb. */
+    /** The participle for a change by this RPC. */
     private static String done(MethodDescriptor<?, ?> method) {
         String verb = String.valueOf(method.getBareMethodName());
         return verb.matches("(Delete|Deregister|RemoveWorker).*") ? "deleted" : "changed";
@@ -303,9 +303,9 @@ public final class MeshCommand {
         if (result.getDryRun()) {
             return result.getChanged() ? "dry run, would change" : "dry run, would not change";
         }
-        String how = result.getReplayed() ? ", as answered before" : "";
+        String how = result.getReplayed() ? ", replayed from an earlier request" : "";
         if (!result.getApprovalId().isEmpty()) {
-            return "not changed, approval " + result.getApprovalId() + " asked for" + how;
+            return "not changed, approval " + result.getApprovalId() + " requested" + how;
         }
         return (result.getChanged() ? done : "unchanged") + ", revision " + result.getRevision() + how;
     }

@@ -11,41 +11,46 @@ import picocli.CommandLine.Option;
 @IgnoredOptions("--consistency")
 public final class MutationFlags {
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
+    @Option(names = "--reason", paramLabel = "TEXT", description =
+            "Reason for the change, recorded in the audit history.")
     public String reason = "";
 
-    @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
+    @Option(names = "--ticket", paramLabel = "TICKET", description = "Change ticket, recorded in the audit history.")
     String ticket = "";
 
     @Option(
             names = "--if-match",
             paramLabel = "ETAG",
-            description = "Only if the record still has this etag (\"42\"); * for must exist.")
+            description = "Apply only if the record still has this etag (\"42\"); * requires only that it exists.")
     public String ifMatch = "";
 
     @Option(
             names = "--request-id",
             paramLabel = "ID",
-            description = "Repeating a command with the same id changes nothing twice. Default: a new one.")
+            description =
+                    "Idempotency key: repeating a command with the same id applies the change only once."
+                            + " Default: a new id.")
     public String requestId = "";
 
     @Option(
             names = "--request-approval",
-            description = "Ask for the approval that a policy wants, instead of changing anything.")
+            description = "Request the approval that a policy requires, instead of making the change.")
     public boolean requestApproval;
 
     @Option(
             names = "--approval",
             paramLabel = "ID",
-            description = "Under this approval, once it is given; everything else as it was when it was asked for.")
+            description =
+                    "Make the change under this granted approval. The rest of the command must match the"
+                            + " approval request.")
     public String approval = "";
 
-    @Option(names = "--dry-run", description = "Decide and show, but change nothing.")
+    @Option(names = "--dry-run", description = "Show what would happen, without changing anything.")
     public boolean dryRun;
 
     @Option(
             names = {"-y", "--yes"},
-            description = "Do not ask before a destructive change.")
+            description = "Skip the confirmation prompt for destructive changes.")
     boolean yes;
 
     public MutationOptions options() {

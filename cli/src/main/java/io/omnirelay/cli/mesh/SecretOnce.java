@@ -40,7 +40,7 @@ public record SecretOnce<R extends Message>(
     public static void check(boolean secretOnly, MutationFlags flags) {
         if (secretOnly && flags.changesNothing()) {
             throw OptionValues.invalid(
-                    "--secret-only", "true", "--secret-only alone: neither with --dry-run nor with --request-approval");
+                    "--secret-only", "true", "--secret-only without --dry-run and --request-approval");
         }
     }
 
@@ -68,7 +68,7 @@ public record SecretOnce<R extends Message>(
             throw new RegistryException(RegistryException.detail(
                             ErrorCode.INTERNAL,
                             "the secret could not be written, so " + named.apply(issued) + " was revoked again",
-                            "Mend the output, and issue another.")
+                            "Fix the output destination, then issue another.")
                     .setApplied(Applied.APPLIED_NO)
                     .build());
         }

@@ -2,14 +2,14 @@ package io.omnirelay.cli.mesh;
 
 import picocli.CommandLine.Option;
 
-/** The order of a list whose verb can sort. */
+/** The order of a list whose RPC can sort. */
 public final class SortFlag {
 
     @Option(
             names = "--sort",
             paramLabel = "FIELDS",
             description =
-                    "By fields, the first weighs most, each with desc after it to turn it round: \"region desc,role\"."
-                            + " An unknown one is answered with those there are. Default: by id.")
+                    "Sort by these fields, most significant first; add desc to reverse one: \"region desc,role\". The"
+                            + " error for an unknown field lists the valid ones. Default: id.")
     public String by = "";
 }

@@ -7,7 +7,8 @@ public final class WatchFlag {
 
     @Option(
             names = {"-w", "--watch"},
-            description = "Show the list, and then every change, until Ctrl-C: a table that is redrawn on a terminal,"
-                    + " rows elsewhere, with --json a line per message.")
+            description =
+                    "Show the list, then every change, until Ctrl-C. Prints a live table on a terminal, one row per"
+                            + " change elsewhere, or one line per message with --json.")
     public boolean on;
 }

@@ -18,7 +18,7 @@ public final class WatchRun {
     private WatchRun() {}
 
     /**
-     * @param request of a verb of WatchService
+     * @param request of an RPC of WatchService
      * @param resync  if changes are no longer kept, continue with the whole state; false: fail with COMPACTED
      * @return the exit code
      * @throws RegistryException why the watch ended; also if no node accepts it within the call's time limit

@@ -21,7 +21,7 @@ public final class Confirmation {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "not confirmed: " + verb + " " + name,
-                    "Nobody can be asked here: confirm with --yes, or look first with --dry-run.");
+                    "There is no terminal to prompt on: confirm with --yes, or preview with --dry-run.");
         }
         streams.err().print("Type " + name + " to " + verb + " it: ");
         streams.flush();

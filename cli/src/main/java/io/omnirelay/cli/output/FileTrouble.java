@@ -23,7 +23,7 @@ public final class FileTrouble {
             case NotDirectoryException file -> "not a directory";
             case DirectoryNotEmptyException full -> "the directory is not empty";
             case FileAlreadyExistsException there -> "it exists already";
-            case FileSystemLoopException loop -> "symbolic links lead in a circle";
+            case FileSystemLoopException loop -> "too many levels of symbolic links";
             case FileSystemException other -> other.getReason();
             case FileNotFoundException stream -> inBrackets(stream.getMessage());
             default -> e.getMessage();

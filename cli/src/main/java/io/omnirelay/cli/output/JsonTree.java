@@ -85,7 +85,7 @@ public final class JsonTree {
             json.nextToken();
             Node tree = new JsonTree(json, lists, sink).root();
             if (json.nextToken() != null) {
-                throw new JsonParseException(json, "something follows");
+                throw new JsonParseException(json, "unexpected content after the JSON value");
             }
             return tree;
         }
@@ -139,7 +139,7 @@ public final class JsonTree {
         }
         JsonToken token = json.currentToken();
         if (token == null) {
-            throw new com.fasterxml.jackson.core.io.JsonEOFException(json, null, "nothing follows");
+            throw new com.fasterxml.jackson.core.io.JsonEOFException(json, null, "unexpected end of input");
         }
         return switch (token) {
             case VALUE_STRING -> text(json.getText());

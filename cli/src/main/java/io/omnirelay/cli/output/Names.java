@@ -77,7 +77,7 @@ public final class Names {
         }
         throw RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "'" + text + "' is no " + type.getName(),
+                "'" + text + "' is not a valid " + type.getName(),
                 "One of: " + String.join(", ", all(type)) + ".");
     }
 

@@ -112,12 +112,12 @@ public final class OutputFile {
             }
             syncDirectoryOf(file);
         } catch (FileAlreadyExistsException e) {
-            throw RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " exists already", "Name a new file.", e);
+            throw RegistryException.of(ErrorCode.ALREADY_EXISTS, file + " exists already", "Specify a new file.", e);
         } catch (IOException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "cannot write " + file + ": " + FileTrouble.reason(e),
-                    "Name another file.",
+                    "Specify another file.",
                     e);
         }
     }
@@ -129,7 +129,7 @@ public final class OutputFile {
             try {
                 content.accept(out);
             } catch (UncheckedIOException e) {
-                // Who writes much stops when the stream has failed, for the reason noted there.
+                // A writer of large output stops once the stream has failed; the stream has noted the reason.
                 if (noted.failure() == null) {
                     throw e;
                 }

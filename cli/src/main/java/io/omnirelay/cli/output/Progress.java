@@ -39,7 +39,7 @@ public final class Progress {
         show(bar(label, done, total));
     }
 
-    /** The text of such a bar, for those that have more to say. */
+    /** The text of such a bar, for callers that add to it. */
     public static String bar(String label, long done, long total) {
         int filled = total == 0 ? 20 : (int) (20 * done / total);
         return label + " [" + "#".repeat(filled) + ".".repeat(20 - filled) + "] " + done + "/" + total;

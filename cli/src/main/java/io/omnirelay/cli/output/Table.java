@@ -133,7 +133,7 @@ public final class Table<E> {
         private final int widthMax;
         private final List<E> waiting = new ArrayList<>();
         private boolean begun;
-        private boolean told;
+        private boolean leftOutReported;
         private List<Column<E>> shown = List.of();
         private List<Integer> widths = List.of();
 
@@ -170,11 +170,11 @@ public final class Table<E> {
                 return;
             }
             begin();
-            if (!told && !leftOut().isEmpty()) {
+            if (!leftOutReported && !leftOut().isEmpty()) {
                 streams.out().flush();
-                streams.err().println("not shown for want of room: " + leftOut() + " (all: -o wide)");
+                streams.err().println("columns not shown: " + leftOut() + " (all: -o wide)");
             }
-            told = true;
+            leftOutReported = true;
         }
 
         /** The headings of the columns that do not fit; valid after {@link #begin}. */

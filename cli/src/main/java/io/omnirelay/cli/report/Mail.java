@@ -33,7 +33,7 @@ record Mail(MailTarget target, Path file) implements Receiver {
         try {
             return new InternetAddress(Visible.line(text), true);
         } catch (AddressException e) {
-            throw new IllegalArgumentException("mail: '" + text + "' is no address", e);
+            throw new IllegalArgumentException("mail: '" + text + "' is not an email address", e);
         }
     }
 

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/** A file with one message in JSON on each line. A line that a crash has torn costs only itself. */
+/** A file with one JSON message per line. A line that was torn by a crash does not affect the others. */
 public record MessageLines(Path file) {
     public void append(List<? extends Message> messages) throws IOException {
         Files.createDirectories(file.toAbsolutePath().resolveSibling(""));

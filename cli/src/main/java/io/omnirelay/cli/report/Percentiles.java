@@ -2,7 +2,7 @@ package io.omnirelay.cli.report;
 
 import java.util.stream.LongStream;
 
-/** Exact percentiles, by the nearest rank; 0 of no values. */
+/** Exact nearest-rank percentiles; 0 if there are no values. */
 public final class Percentiles {
     private final long[] sorted;
 

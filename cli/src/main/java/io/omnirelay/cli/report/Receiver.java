@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Somebody to notify. Its {@code toString} names it without a secret. */
+/** A notification target. Its {@code toString} identifies it without revealing a secret. */
 public interface Receiver {
     Duration TIMEOUT = Duration.ofSeconds(10);
 

@@ -13,7 +13,7 @@ record Webhook(String url) implements Receiver {
         try {
             var unused = HttpRequest.newBuilder(URI.create(url));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("webhooks: one is no http or https URL");
+            throw new IllegalArgumentException("webhooks: an entry is not an http or https URL");
         }
     }
 

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One backup file. Its header is read at once, and its content when something depends on it. Thread: one. */
 public final class BackupFile {
-    /** The verbs that replace records without listing the changes in their audit entries. */
+    /** The RPCs that replace records without listing the changes in their audit entries. */
     private static final Set<String> REPLACING_VERBS = Set.of("Restore", "Recover");
 
     private final Path path;

@@ -64,7 +64,7 @@ public final class BackupFolder implements AutoCloseable {
                         ? RegistryException.of(
                                 ErrorCode.INVALID_REQUEST,
                                 "there are no backups in " + path,
-                                "Make one: omnirelay mesh snapshot save " + path)
+                                "Create one: omnirelay mesh snapshot save " + path)
                         : folder.unreadable.getFirst();
             }
             return folder;

@@ -87,11 +87,11 @@ final class BackupReader {
                         throw damaged(name, "its content does not match its checksum");
                     }
                     if (in.read() >= 0) {
-                        throw damaged(name, "something follows its end");
+                        throw damaged(name, "it has unexpected data after its end");
                     }
                     return end;
                 }
-                case HEADER, PART_NOT_SET -> throw damaged(name, "it holds a part that does not belong there");
+                case HEADER, PART_NOT_SET -> throw damaged(name, "it contains an unexpected part");
             }
         }
     }
@@ -133,23 +133,23 @@ final class BackupReader {
         if (!matcher.matches()) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    name + " is no backup",
-                    "Backups are made by: omnirelay mesh snapshot save. Files of records are imported: omnirelay mesh"
-                            + " import.");
+                    name + " is not a backup",
+                    "To create a backup, use omnirelay mesh snapshot save. To load a file of records, use omnirelay"
+                            + " mesh import.");
         }
         int format = Integer.parseInt(matcher.group(1));
         if (format < 1 || format > FORMAT) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     name + " has format " + format + ", and this version reads formats 1 and " + FORMAT,
-                    "Take the version of omnirelay that made it, or a later one.");
+                    "Use the version of omnirelay that created it, or a later one.");
         }
         return format;
     }
 
     static RegistryException damaged(String name, String how) {
         return RegistryException.of(
-                ErrorCode.CORRUPTION, name + " is damaged: " + how, "Take another copy of it, or another backup.");
+                ErrorCode.CORRUPTION, name + " is damaged: " + how, "Use another copy of it, or another backup.");
     }
 
     static RegistryException unreadable(String name, IOException e) {

@@ -60,7 +60,7 @@ public final class PointChoice {
                     folder.isDirectory()
                             ? "The backups hold " + folder.reach()
                                     + (histories.size() > 1 ? ". Choose with --history." : ".")
-                            : "Name the directory that holds it together with the earlier backups.");
+                            : "Specify the directory that contains it together with the earlier backups.");
         }
         List<BackupFile> files = history.files();
         files.subList(files.indexOf(newest.get()) + 1, files.size())

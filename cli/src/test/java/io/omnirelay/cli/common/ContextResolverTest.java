@@ -41,7 +41,7 @@ class ContextResolverTest {
         new StateDirectory(state).rememberContext(quorum.resolve("client.yaml"));
     }
 
-    /** The directory that {@code quorum} commands are about, told by one that finds no such node there. */
+    /** The directory that {@code quorum} commands act on, as reported by one that finds no such node. */
     private String meant(String... options) {
         return run("quorum down --node nobody", options)
                 .err()

@@ -70,8 +70,8 @@ class RegistryClockTest {
         isAhead(THREE_HOURS);
 
         assertThat(run("mesh audit list --since 1h").err())
-                .isEqualTo("note: the clock of this machine is 3h 0m behind that of node-1: times count from the"
-                        + " registry's\n");
+                .isEqualTo("note: the clock of this machine is 3h 0m behind that of node-1: relative times use"
+                        + " the registry's clock\n");
         assertAhead(
                 ((ListAuditRequest) registry.requests("ListAudit").getFirst()).getSince(), THREE_HOURS.minusHours(1));
 

@@ -253,7 +253,7 @@ class AccessCommandTest {
         registry.on("IssueToken", q -> issued("", true));
         Cli.Result result = run("mesh access tokens issue ci --request-id id-1");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).contains("as answered before");
+        assertThat(result.out()).contains("replayed from an earlier request");
         assertThat(result.err()).contains("token t-1 was issued before").contains("revoke it and issue another");
         Cli.Result only = run("mesh access tokens issue ci --request-id id-1 --secret-only");
         assertThat(only.exitCode()).isEqualTo(ErrorCode.PRECONDITION_FAILED.exitCode());
@@ -324,7 +324,7 @@ class AccessCommandTest {
     }
 
     @Test
-    void whoami_toldWhatItMayDo() {
+    void whoami_showsPermissions() {
         registry.on(
                 "WhoAmI",
                 q -> WhoAmIResponse.newBuilder()
@@ -352,7 +352,7 @@ class AccessCommandTest {
                                 PolicyRequirement.newBuilder().setPolicy("prod").setDetail("a reason"))
                         .build());
         assertThat(out("mesh access can-i CordonPeer --name p1"))
-                .isEqualTo("yes: ci may use CordonPeer (mesh.operate)\npolicies ask for: a reason (prod)\n");
+                .isEqualTo("yes: ci may use CordonPeer (mesh.operate)\npolicies require: a reason (prod)\n");
         assertThat(((CanIRequest) registry.requests("CanI").get(0)).getName()).isEqualTo("p1");
     }
 
@@ -467,7 +467,7 @@ class AccessCommandTest {
                 "mesh access|Missing required subcommand",
                 "mesh access roles put r|--permission",
                 "mesh access roles put r --permission root|observe, read, operate, admin",
-                "mesh access roles put r --permission mesh.operate:|verbs after the colon",
+                "mesh access roles put r --permission mesh.operate:|RPC names after the colon",
                 "mesh access bindings grant --role mesh.read|--group",
                 "mesh access bindings grant --principal p|mesh.read",
                 "mesh access bindings grant --principal p --group g --role mesh.read|either --principal or --group",
@@ -477,7 +477,7 @@ class AccessCommandTest {
                 "mesh access tokens issue p --ttl 0d|30d",
                 "mesh access tokens issue p --ttl 999999999d|at most",
                 "mesh access tokens issue p --scope-max mesh.root|observe, read, operate, admin",
-                "mesh access tokens issue p --secret-only --dry-run|neither with --dry-run nor with --request-approval",
+                "mesh access tokens issue p --secret-only --dry-run|without --dry-run and --request-approval",
                 "mesh access can-i CordonPeer --group g|--principal"
             })
     void misuse_exits2WithAHint(String command, String expected) {

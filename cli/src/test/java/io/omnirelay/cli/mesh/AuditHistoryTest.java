@@ -168,7 +168,7 @@ class AuditHistoryTest {
                         "NODE    REVISION  RESULT\n"
                                 + "node-1         5  agrees\n"
                                 + "verified 5 entries, revisions 1–5\n"
-                                + "for the next one: --after 5=" + hash(5) + "\n",
+                                + "to continue from here: --after 5=" + hash(5) + "\n",
                         ""));
         assertThat(registry.requests("ListAudit"))
                 .extracting(q -> ((ListAuditRequest) q).getFromRevision())
@@ -224,7 +224,8 @@ class AuditHistoryTest {
         oldest = 3;
         Cli.Result result = run("mesh audit verify");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).contains("verified 3 entries, revisions 3–5; the oldest one's own hash as it stands");
+        assertThat(result.out()).contains("verified 3 entries, revisions 3–5; the oldest entry's hash could not be recomputed"
+                        + " and was taken as is");
         assertThat(run("mesh audit verify --after 2=" + hash(2)).out()).contains("verified 3 entries, revisions 3–5\n");
         Cli.Result gone = run("mesh audit verify --after 1=" + hash(1));
         assertThat(gone.exitCode()).isEqualTo(ErrorCode.COMPACTED.exitCode());

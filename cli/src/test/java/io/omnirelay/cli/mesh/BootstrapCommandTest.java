@@ -131,13 +131,13 @@ class BootstrapCommandTest {
     }
 
     @Test
-    void issueToken_whatDoesNotFit_isRefusedHere() {
+    void issueToken_invalidOptions_areRefusedLocally() {
         assertThat(run("mesh bootstrap issue-token --role r --peer p --spiffe-id workload/r/p")
                         .exitCode())
                 .isEqualTo(2);
         assertThat(run("mesh bootstrap issue-token --role r --uses 0").err()).contains("--uses");
         assertThat(run("mesh bootstrap issue-token").err()).contains("--role");
-        assertThat(run("mesh bootstrap issue-token --role r --host h").err()).contains("--member only");
+        assertThat(run("mesh bootstrap issue-token --role r --host h").err()).contains("only together with --member");
         assertThat(run("mesh bootstrap issue-token --member n --host h --role r")
                         .err())
                 .contains("without --role");

@@ -91,7 +91,7 @@ class DrainCommandTest {
         Cli.Result result = drain("w-1", "--yes", "--timeout", "1s");
         assertThat(result.exitCode()).isEqualTo(6);
         assertThat(result.err())
-                .contains("w-1 has not let go of 1 shard of orders yet; no other owner yet for 3 shards of orders"
+                .contains("w-1 has not released 1 shard of orders yet; no other owner yet for 3 shards of orders"
                         + " (no node can take them)");
         assertThat(fleet.state("w-1")).isEqualTo("DRAINING");
     }
@@ -107,7 +107,7 @@ class DrainCommandTest {
                 "GetPeer", q -> GetPeerResponse.newBuilder().setPeer(resumed).build());
         Cli.Result result = drain("w-1", "--yes");
         assertThat(result.exitCode()).isEqualTo(6);
-        assertThat(result.err()).contains("taken back into service");
+        assertThat(result.err()).contains("returned to service");
     }
 
     @Test
@@ -150,7 +150,7 @@ class DrainCommandTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(Files.readAllLines(seen)).containsExactlyInAnyOrder("w-1", "w-2", "w-3");
         assertThat(result.err())
-                .contains("left alone: w-5")
+                .contains("already out of service: w-5")
                 .contains("w-1: up w-1")
                 .contains("back in service: w-3");
         // With the one that was out of service before.
@@ -163,14 +163,14 @@ class DrainCommandTest {
     void fleet_whoseCommandFails_stops_andGoesOnWhereItWas() throws Exception {
         Path seen = directory.resolve("seen");
         String command = "echo \"$OMNIRELAY_PEER\" >> " + seen + "; [ \"$OMNIRELAY_PEER\" != w-2 ] || [ -e "
-                + directory.resolve("mended") + " ]";
+                + directory.resolve("fixed") + " ]";
         Cli.Result failed = drain("-l", "zone=a", "--exec", command, "--yes");
         assertThat(failed.exitCode()).isEqualTo(6);
         assertThat(failed.err()).contains("w-2 (exit code 1)").contains("--run 1");
         assertThat(fleet.state("w-2")).isEqualTo("DRAINED");
         assertThat(fleet.state("w-3")).isEqualTo("ACTIVE");
 
-        Files.createFile(directory.resolve("mended"));
+        Files.createFile(directory.resolve("fixed"));
         Cli.Result went = drain("-l", "zone=a", "--exec", command, "--yes", "--run", "1");
         assertThat(went.exitCode()).as(went.err()).isZero();
         assertThat(Files.readAllLines(seen)).containsExactly("w-1", "w-2", "w-2", "w-3");
@@ -201,14 +201,14 @@ class DrainCommandTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out().lines())
                 .containsExactly(
-                        "dry run, would drain and take back w-1, w-2", "dry run, would drain and take back w-3");
+                        "dry run, would drain and return to service w-1, w-2", "dry run, would drain and return to service w-3");
         assertThat(fleet.state("w-1")).isEqualTo("ACTIVE");
     }
 
     @ParameterizedTest
     @CsvSource({
         "'--yes',--selector",
-        "'w-1 -l zone=a --yes',either a peer or --selector",
+        "'w-1 -l zone=a --yes',either a peer id or --selector",
         "'w-1 --max-unavailable 2 --yes',--selector",
         "'-l zone=a --max-unavailable 2 --yes',--exec",
         "'-l zone=a --complete --yes',--complete",
@@ -254,7 +254,7 @@ class DrainCommandTest {
             assertThat(line).as("the line of progress").isNotNull();
             // Unlike Process.destroy, this leaves its output open.
             process.toHandle().destroy();
-            assertThat(err.lines()).anyMatch(text -> text.contains("The drain of w-1 goes on"));
+            assertThat(err.lines()).anyMatch(text -> text.contains("The drain of w-1 continues"));
             assertThat(process.waitFor(60, TimeUnit.SECONDS)).isTrue();
             assertThat(process.exitValue()).isEqualTo(130);
         } finally {

@@ -92,7 +92,7 @@ class FailoverCommandTest {
         Cli.Result result = run(PROMOTE);
 
         assertThat(result.exitCode()).as(result.err()).isZero();
-        assertThat(result.out()).contains("No answer came", "Writes paused for 340ms");
+        assertThat(result.out()).contains("No answer received", "Writes paused for 340ms");
     }
 
     @ParameterizedTest
@@ -103,7 +103,7 @@ class FailoverCommandTest {
         Cli.Result result = run(PROMOTE + (exitCode == 10 ? " --timeout 2s" : ""));
 
         assertThat(result.exitCode()).as(result.err()).isEqualTo(exitCode);
-        assertThat(result.out() + result.err()).contains("runs already", words);
+        assertThat(result.out() + result.err()).contains("is already in progress", words);
         assertThat(registry.requests("PromoteRegion")).isEmpty();
     }
 

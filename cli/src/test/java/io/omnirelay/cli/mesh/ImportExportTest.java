@@ -252,14 +252,14 @@ class ImportExportTest {
                           - {role: gateway}
                           - {id: q, endpoints: grpc, health: {pending: 1.5}}
                         """))
-                .contains("7 faults")
+                .contains("7 errors")
                 .contains("line 3, column 1: piers: unknown field; did you mean peers?")
-                .contains("line 4, column 27: clusters[0].state: 'sleepy' is no ClusterState. One of: active")
+                .contains("line 4, column 27: clusters[0].state: 'sleepy' is not a valid ClusterState. One of: active")
                 .contains("line 6, column 13: peers[0].zoen: unknown field; did you mean zone?")
                 .contains("line 7, column 5: peers[1]: 'p' is already on line 6")
                 .contains("line 8, column 5: peers[2]: id is missing")
                 .contains("peers[3].endpoints: must be a list")
-                .contains("peers[3].health.pending: '1.5' is no int64");
+                .contains("peers[3].health.pending: '1.5' is not a valid int64");
     }
 
     @Test
@@ -271,7 +271,7 @@ class ImportExportTest {
     void import_circleOfDependencies_isNamed() throws Exception {
         assertThat(refused("apiVersion: meshkit.io/v1\nkind: Mesh\nclusters:\n"
                         + "  - {id: a, dependencies: [b]}\n  - {id: b, dependencies: [a]}\n"))
-                .contains("circle");
+                .contains("dependency cycle");
     }
 
     @Test

@@ -114,8 +114,8 @@ class PolicyCommandTest {
 
         assertThat(run("mesh peers drain a --reason r --dry-run").out())
                 .contains("dry run, would change")
-                .contains("policy p asks for a reason: given")
-                .contains("policy p asks for a change ticket: missing, it would be refused");
+                .contains("policy p requires a reason: given")
+                .contains("policy p requires a change ticket: missing, it would be refused");
     }
 
     @Test
@@ -128,7 +128,7 @@ class PolicyCommandTest {
 
         assertThat(result.err()).isEmpty();
         assertThat(result.out())
-                .contains("peer a: not changed, approval ap-8 asked for")
+                .contains("peer a: not changed, approval ap-8 requested")
                 .contains("omnirelay mesh approvals approve ap-8")
                 .contains("--approval ap-8");
         run("mesh peers drain a --approval ap-8 --yes");

@@ -170,7 +170,7 @@ class RebalanceCommandTest {
         assertThat(out("mesh shards rebalance plan orders --approve --ticket CHG-7 --request-id mine"))
                 .contains("orders.12")
                 .contains("executing")
-                .doesNotContain("To begin");
+                .doesNotContain("To start it");
         ApproveRebalancePlanRequest request = (ApproveRebalancePlanRequest)
                 registry.requests("ApproveRebalancePlan").getFirst();
         assertThat(request.getId()).isEqualTo("orders.12");
@@ -185,7 +185,7 @@ class RebalanceCommandTest {
         });
         Cli.Result result = run("mesh shards rebalance plan orders --approve");
         assertThat(result.exitCode()).isEqualTo(6);
-        assertThat(result.err()).contains("orders.12 is made").contains("asks for an approval");
+        assertThat(result.err()).contains("orders.12 was created").contains("asks for an approval");
     }
 
     @Test
@@ -199,7 +199,7 @@ class RebalanceCommandTest {
         assertThat(out("mesh shards rebalance plan orders --approve --dry-run"))
                 .contains("dry run, would change")
                 .contains("s-2")
-                .doesNotContain("To begin");
+                .doesNotContain("To start it");
         assertThat(registry.requests("ApproveRebalancePlan")).isEmpty();
     }
 
@@ -297,7 +297,7 @@ class RebalanceCommandTest {
     }
 
     @Test
-    void watch_tellsEachMoveOnce_andEndsWithThePlan() {
+    void watch_reportsEachMoveOnce_andEndsWithThePlan() {
         open(PENDING);
         follow(
                 PENDING,
@@ -319,7 +319,7 @@ class RebalanceCommandTest {
 
     @ParameterizedTest
     @CsvSource({"COMPLETED,0", "CANCELLED,6", "FAILED,1"})
-    void watch_ofAPlanThatHasEnded_tellsHow(String state, int exitCode) {
+    void watch_ofAPlanThatHasEnded_reportsTheOutcome(String state, int exitCode) {
         follow(in(RebalancePlanState.valueOf("REBALANCE_PLAN_STATE_" + state), RebalanceMove.State.DONE));
         assertThat(run("mesh shards rebalance watch orders.12 --json").exitCode())
                 .isEqualTo(exitCode);

@@ -62,7 +62,7 @@ class WorkersCommandTest {
     }
 
     @Test
-    void claim_thatHasToWait_tellsForWhom_andFails() {
+    void claim_thatHasToWait_reportsTheHolder_andFails() {
         Cli.Result result = claim(
                 HELD,
                 ShardClaimOutcome.newBuilder()

@@ -28,20 +28,21 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh access}. */
 @Command(
         name = "access",
-        description = "Who may do what: roles, bindings and tokens.",
+        description = "Manages access control: roles, bindings and tokens.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class AccessCommand {
 
-    private static final String VERB = "As in the contract, for example CordonPeer.";
-    private static final String PRINCIPAL = "As in the audit history; of a client certificate its SPIFFE id.";
+    private static final String VERB = "RPC name from the API, for example CordonPeer.";
+    private static final String PRINCIPAL =
+            "Principal name as shown in the audit history; for a client certificate, its SPIFFE id.";
 
     @ParentCommand
     MeshCommand mesh;
 
     @IgnoredOptions("--consistency")
-    @Command(description = "Shows as whom the quorum knows you, by which credential, and your bindings.")
+    @Command(description = "Shows your principal, the credential that authenticated you, and your bindings.")
     int whoami() {
         return mesh.view(
                 QuorumServiceGrpc.getWhoAmIMethod(),
@@ -50,12 +51,12 @@ public final class AccessCommand {
     }
 
     @IgnoredOptions("--consistency")
-    @Command(description = "Shows everything that a principal has: what is bound to it by name, and its tokens.")
+    @Command(description = "Shows the bindings that name a principal, and its tokens.")
     int show(@Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL) String principal) {
         return new HolderCommands(mesh).show(principal);
     }
 
-    @Command(description = "Ends all access of a principal: revokes what is bound to it by name, then its tokens.")
+    @Command(description = "Revokes all access of a principal: first the bindings that name it, then its tokens.")
     int end(
             @Parameters(paramLabel = "PRINCIPAL", description = PRINCIPAL) String principal,
             @Option(names = "--force", description = RolesCommand.FORCE) boolean force,
@@ -66,35 +67,38 @@ public final class AccessCommand {
     @IgnoredOptions("--consistency")
     @Command(
             description = {
-                "Lists the principals and groups who may use a verb; needs mesh.admin.",
-                "Without --name, --namespace, --cluster, --peer-role and --label: on anything."
+                "Lists the principals and groups that may call an RPC; requires mesh.admin.",
+                "Without --name, --namespace, --cluster, --peer-role or --label, the check is for any record."
             })
     int who(@Parameters(paramLabel = "VERB", description = VERB) String verb, @Mixin Target target) {
         return new HolderCommands(mesh).who(target.of(verb).build());
     }
 
-    /** The record that a verb would be used on. */
+    /** The record that an RPC would be used on. */
     static final class Target {
         @Option(
                 names = "--name",
                 paramLabel = "NAME",
-                description = "On this record; of a shard namespace/shard. If it exists, it counts as it is.")
+                description =
+                        "Check for this record (NAMESPACE/SHARD for a shard). If it exists, its current"
+                                + " fields are used.")
         @Nullable
         String name;
 
-        @Option(names = "--namespace", paramLabel = "NAMESPACE", description = "On a shard of this namespace.")
+        @Option(names = "--namespace", paramLabel = "NAMESPACE", description = "Check for a shard in this namespace.")
         @Nullable
         String namespace;
 
-        @Option(names = "--cluster", paramLabel = "ID", description = "On this cluster, or a peer of it.")
+        @Option(names = "--cluster", paramLabel = "ID", description = "Check for this cluster, or a peer in it.")
         @Nullable
         String cluster;
 
-        @Option(names = "--peer-role", paramLabel = "ROLE", description = "On a peer with this role.")
+        @Option(names = "--peer-role", paramLabel = "ROLE", description = "Check for a peer with this role.")
         @Nullable
         String peerRole;
 
-        @Option(names = "--label", paramLabel = "KEY=VALUE", description = "On a record with it. Repeatable.")
+        @Option(names = "--label", paramLabel = "KEY=VALUE", description =
+                "Check for a record with this label. Repeatable.")
         @Nullable
         Map<String, String> labels;
 
@@ -112,29 +116,30 @@ public final class AccessCommand {
     @Command(
             name = "can-i",
             description = {
-                "Asks whether a verb would be allowed, by which bindings or why not; changes nothing.",
-                "Without --name, --namespace, --cluster, --peer-role and --label: on anything."
+                "Checks whether an RPC would be allowed, and shows the bindings that allow it or why it is denied.",
+                "Without --name, --namespace, --cluster, --peer-role or --label, the check is for any record."
             },
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:It would.", "3:It would not."})
+            exitCodeList = {"0:The RPC would be allowed.", "3:The RPC would be denied."})
     int canI(
             @Parameters(paramLabel = "VERB", description = VERB) String verb,
             @Option(
                             names = "--principal",
                             paramLabel = "PRINCIPAL",
-                            description = "Somebody else; needs mesh.admin. Default: you.")
+                            description = "Check for another principal; requires mesh.admin. Default: yourself.")
                     @Nullable
                     String principal,
             @Option(
                             names = "--group",
                             paramLabel = "GROUP",
                             split = ",",
-                            description = "With --principal: a group of theirs. Repeatable.")
+                            description = "With --principal: a group that the principal belongs to. Repeatable.")
                     @Nullable
                     List<String> groups,
             @Mixin Target target) {
         if (groups != null && principal == null) {
-            throw OptionValues.invalid("--group", String.join(",", groups), "--principal too: your own are known");
+            throw OptionValues.invalid("--group", String.join(",", groups),
+                    "--principal with --group; your own groups come from your credential");
         }
         CanIRequest request = target.of(verb)
                 .setPrincipal(Texts.of(principal))
@@ -146,18 +151,18 @@ public final class AccessCommand {
             switch (mesh.global().format()) {
                 case JSON -> streams.out().println(Json.of(answer));
                 case YAML -> streams.out().print(Json.yamlOf(answer));
-                case TABLE -> streams.out().println(told(verb, answer));
+                case TABLE -> streams.out().println(canIText(verb, answer));
             }
             return answer.getAllowed() ? 0 : ErrorCode.FORBIDDEN.exitCode();
         }
     }
 
-    private static String told(String verb, CanIResponse answer) {
+    private static String canIText(String verb, CanIResponse answer) {
         if (!answer.getAllowed()) {
             return "no: " + answer.getReason();
         }
         String by = answer.getBindingsCount() == 0 ? "" : ", by " + String.join(", ", answer.getBindingsList());
-        StringJoiner asked = new StringJoiner("; ", "\npolicies ask for: ", "").setEmptyValue("");
+        StringJoiner asked = new StringJoiner("; ", "\npolicies require: ", "").setEmptyValue("");
         answer.getRequirementsList()
                 .forEach(requirement -> asked.add(requirement.getDetail() + " (" + requirement.getPolicy() + ")"));
         return "yes: " + answer.getPrincipal() + " may use " + verb + " (" + answer.getScope() + ")" + by + asked;

@@ -13,35 +13,42 @@ import picocli.CommandLine.Option;
 
 /** A binding's fields as options. */
 final class BindingFields {
-    @Option(names = "--file", paramLabel = "FILE", description = "The fields from YAML or JSON; - for standard input.")
+    @Option(names = "--file", paramLabel = "FILE", description =
+            "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
     @Option(
             names = "--id",
             paramLabel = "ID",
-            description = "Replaces the binding of this id. Default: made of what the binding says.")
+            description =
+                    "Binding id; an existing binding with this id is replaced. Default: derived from the"
+                            + " binding's fields.")
     @Nullable
     String id;
 
     @Option(
             names = "--principal",
             paramLabel = "PRINCIPAL",
-            description = "To whom: the name in the audit history; of a client certificate its SPIFFE id.")
+            description =
+                    "Principal that gets the role, as named in the audit history; for a client certificate,"
+                            + " its SPIFFE id.")
     @Nullable
     String principal;
 
     @Option(
             names = "--group",
             paramLabel = "GROUP",
-            description = "Instead: to a group of tokens, or of SPIFFE ids, such as spiffe://mesh/workload/*.")
+            description =
+                    "Group that gets the role instead of a principal: a token group, or a SPIFFE id pattern such as"
+                            + " spiffe://mesh/workload/*.")
     @Nullable
     String group;
 
     @Option(
             names = "--role",
             paramLabel = "ROLE",
-            description = "mesh.observe, mesh.read, mesh.operate, mesh.admin, or one of your own.")
+            description = "Role to grant: mesh.observe, mesh.read, mesh.operate, mesh.admin, or a custom role.")
     @Nullable
     String role;
 
@@ -52,14 +59,14 @@ final class BindingFields {
             names = "--peer-role",
             paramLabel = "ROLE",
             split = ",",
-            description = "Only peers with this role, and the service of this name. Repeatable.")
+            description = "Limit to peers with this role, and the service of the same name. Repeatable.")
     @Nullable
     List<String> peerRoles;
 
     @Option(
             names = {"-l", "--selector"},
             paramLabel = "SELECTOR",
-            description = "Only records whose labels match, before and after the change.")
+            description = "Limit to records whose labels match, both before and after the change.")
     @Nullable
     String selector;
 
@@ -67,18 +74,20 @@ final class BindingFields {
             names = "--verb",
             paramLabel = "VERB",
             split = ",",
-            description = "Only this verb of the role, for example CordonPeer. Repeatable.")
+            description = "Limit to this RPC of the role, for example CordonPeer. Repeatable.")
     @Nullable
     List<String> verbs;
 
     @Option(
             names = "--expires-at",
             paramLabel = "TIME",
-            description = "For example 12h from now, or 2027-01-31T12:00:00Z. Default: holds until it is revoked.")
+            description =
+                    "Expiry: a duration from now (12h) or a time (2027-01-31T12:00:00Z). Default: valid until revoked.")
     @Nullable
     String expiresAt;
 
-    @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Of the binding itself. Repeatable.")
+    @Option(names = "--label", paramLabel = "KEY=VALUE", description =
+            "Label to set on the binding itself. Repeatable.")
     @Nullable
     Map<String, String> labels;
 
@@ -120,10 +129,10 @@ final class BindingFields {
             binding.getMetaBuilder().putAllLabels(labels);
         }
         if (binding.getSubjectCase() == Binding.SubjectCase.SUBJECT_NOT_SET) {
-            throw OptionValues.invalid("--principal", "", "a --principal or a --group");
+            throw OptionValues.invalid("--principal", "", "--principal or --group");
         }
         if (binding.getRole().isEmpty()) {
-            throw OptionValues.invalid("--role", "", "the role to be given, for example mesh.read");
+            throw OptionValues.invalid("--role", "", "the role to grant, for example mesh.read");
         }
         return binding.build();
     }

@@ -10,7 +10,7 @@ final class BindingScope {
             names = "--namespace",
             paramLabel = "NAMESPACE",
             split = ",",
-            description = "Only shards of it. Repeatable.")
+            description = "Limit to shards in this namespace. Repeatable.")
     @Nullable
     List<String> namespaces;
 
@@ -18,7 +18,7 @@ final class BindingScope {
             names = "--cluster",
             paramLabel = "ID",
             split = ",",
-            description = "Only this cluster and the peers that belong to it. Repeatable.")
+            description = "Limit to this cluster and its peers. Repeatable.")
     @Nullable
     List<String> clusters;
 
@@ -26,7 +26,7 @@ final class BindingScope {
             names = "--config",
             paramLabel = "NAME",
             split = ",",
-            description = "Only this config document; a * at the end stands for anything. Repeatable.")
+            description = "Limit to this config document; a trailing * matches any suffix. Repeatable.")
     @Nullable
     List<String> configs;
 }

@@ -24,7 +24,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh access bindings}. */
 @Command(
         name = "bindings",
-        description = "Which role is given to which principal or group, and where it holds.",
+        description = "Manages bindings, which grant roles to principals and groups.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -37,11 +37,15 @@ public final class BindingsCommand {
     @Command(description = "Lists bindings in order of id.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Exactly this one.") @Nullable
+            @Option(names = "--principal", paramLabel = "PRINCIPAL", description =
+                    "Filter by principal (exact match).") @Nullable
                     String principal,
-            @Option(names = "--group", paramLabel = "GROUP", description = "Exactly this one.") @Nullable String group,
-            @Option(names = "--role", paramLabel = "ROLE", description = "Exactly this one.") @Nullable String role,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search) {
+            @Option(names = "--group", paramLabel = "GROUP", description =
+                    "Filter by group (exact match).") @Nullable String group,
+            @Option(names = "--role", paramLabel = "ROLE", description =
+                    "Filter by role (exact match).") @Nullable String role,
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id.") @Nullable String search) {
         return access.mesh.list(
                 AccessServiceGrpc.getListBindingsMethod(),
                 ListBindingsRequest.newBuilder()
@@ -64,7 +68,7 @@ public final class BindingsCommand {
                 GetBindingResponse::getBinding);
     }
 
-    @Command(description = "Gives a role to a principal or a group; replaces the binding of the same id.")
+    @Command(description = "Grants a role to a principal or group; replaces any binding with the same id.")
     int grant(
             @Mixin BindingFields fields,
             @Option(names = "--force", description = RolesCommand.FORCE) boolean force,
@@ -86,7 +90,7 @@ public final class BindingsCommand {
         return 0;
     }
 
-    @Command(description = "Takes a binding away: whatever is applied after that is decided without it.")
+    @Command(description = "Revokes a binding. Changes that are applied afterwards are authorized without it.")
     int revoke(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Option(names = "--force", description = RolesCommand.FORCE) boolean force,

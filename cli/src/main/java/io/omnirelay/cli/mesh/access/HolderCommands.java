@@ -23,7 +23,7 @@ import io.omnirelay.cli.output.Table;
 import java.util.List;
 import java.util.TreeSet;
 
-/** All access of one principal, and all principals that may do one thing. */
+/** Shows and revokes all access of one principal, and finds all principals that may call an RPC. */
 final class HolderCommands {
     private final MeshCommand mesh;
 
@@ -74,7 +74,7 @@ final class HolderCommands {
     /** Revokes bindings first: after that, its tokens give no access. */
     int end(String principal, boolean force, MutationFlags flags) {
         Streams streams = mesh.streams();
-        flags.confirm("end all access of", principal, streams);
+        flags.confirm("revoke all access of", principal, streams);
         // These are several mutations, which cannot share a request id.
         MutationOptions options = flags.options().toBuilder().clearRequestId().build();
         try (Session session = mesh.session()) {

@@ -24,12 +24,12 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "restore",
         description = {
-            "Makes a new administrator when nobody can administer the registry any more.",
-            "Needs no access to the registry, but the machine of the node that leads, and there the user who runs the node,",
-            "or root. If you do not know which node leads, run it on one machine after the other."
+            "Creates a new administrator when all admin access to the registry has been lost.",
+            "Requires no registry credential. Run it on the leader's machine, as the user that runs the node",
+            "or as root. If you do not know which node is the leader, try each machine in turn."
         },
         exitCodeListHeading = "%nExit codes:%n",
-        exitCodeList = {"0:The token that was printed is an administrator's.", "6:No node that leads has looked here."})
+        exitCodeList = {"0:The printed token has admin access.", "6:No leader read the request on this machine."})
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class RestoreCommand implements Callable<Integer> {
     private static final int TOKEN_BYTES = 32;
@@ -41,19 +41,20 @@ public final class RestoreCommand implements Callable<Integer> {
     @Parameters(
             paramLabel = "ACCESS-FILE",
             description =
-                    "What access.file names in the node's server.yaml; of `quorum up` access.yaml in its directory.")
+                    "The file set as access.file in the node's server.yaml; for `quorum up`, access.yaml in the"
+                            + " quorum's directory.")
     Path accessFile;
 
     @Option(
             names = "--principal",
             paramLabel = "PRINCIPAL",
-            description = "Who the administrator is. Default: ${DEFAULT-VALUE}.")
+            description = "Principal name of the new administrator. Default: ${DEFAULT-VALUE}.")
     String principal = "restored-admin";
 
     @Option(
             names = "--wait",
             paramLabel = "TIME",
-            description = "How long the node may take. Default: ${DEFAULT-VALUE}.")
+            description = "How long to wait for the node. Default: ${DEFAULT-VALUE}.")
     String wait = "30s";
 
     @Override
@@ -69,7 +70,7 @@ public final class RestoreCommand implements Callable<Integer> {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         "there is no directory for " + accessFile,
-                        "Name what access.file says in the node's server.yaml.");
+                        "Specify the file set as access.file in the node's server.yaml.");
             }
             SecretFiles.write(
                     request,
@@ -83,10 +84,10 @@ public final class RestoreCommand implements Callable<Integer> {
                 Files.deleteIfExists(request);
                 throw RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        "no node that leads has read " + request + " within "
+                        "no leader has read " + request + " within "
                                 + Duration.ofMillis(waitMs).toSeconds() + " s",
-                        "Run it on the machine of the leader, or on one after the other. The node's log says why a file was"
-                                + " refused.");
+                        "Run this on the leader's machine, or on each machine in turn. If a node rejected the file, its"
+                                + " log says why.");
             }
         } catch (IOException e) {
             throw RegistryException.of(

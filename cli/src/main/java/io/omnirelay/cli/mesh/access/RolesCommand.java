@@ -25,13 +25,13 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh access roles}. */
 @Command(
         name = "roles",
-        description = "Roles of your own. mesh.observe, mesh.read, mesh.operate and mesh.admin are always there.",
+        description = "Manages custom roles. mesh.observe, mesh.read, mesh.operate and mesh.admin are built in.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class RolesCommand {
-    private static final String NAME = "The role's name; of a new one not mesh.*.";
-    static final String FORCE = "Also if nobody could administer the registry any more.";
+    private static final String NAME = "The role's name; a new name must not match mesh.*.";
+    static final String FORCE = "Proceed even if this would remove all admin access to the registry.";
 
     @ParentCommand
     AccessCommand access;
@@ -39,7 +39,8 @@ public final class RolesCommand {
     @Command(description = "Lists roles in order of name, without the built-in ones.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the name.") @Nullable
                     String search) {
         return access.mesh.list(
                 AccessServiceGrpc.getListRolesMethod(),
@@ -60,15 +61,16 @@ public final class RolesCommand {
                 GetRoleResponse::getRole);
     }
 
-    @Command(description = "Makes a role, or replaces the one of that name.")
+    @Command(description = "Creates or replaces a role.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Option(
                             names = "--permission",
                             paramLabel = "SCOPE[:VERB,...]",
                             description =
-                                    "For example mesh.read, or mesh.operate:CordonPeer,UncordonPeer. Repeatable; what"
-                                            + " any of them allows is allowed.")
+                                    "Permission to include, for example mesh.read or"
+                                            + " mesh.operate:CordonPeer,UncordonPeer. Repeatable; the role allows"
+                                            + " whatever any of them allows.")
                     @Nullable
                     List<String> permissions,
             @Option(names = "--description", paramLabel = "TEXT") @Nullable String description,
@@ -77,7 +79,7 @@ public final class RolesCommand {
             @Option(
                             names = "--file",
                             paramLabel = "FILE",
-                            description = "The role from YAML or JSON; - for standard input.")
+                            description = "Read the role from a YAML or JSON file; - for standard input.")
                     @Nullable
                     String file,
             @Option(names = "--force", description = FORCE) boolean force,
@@ -93,7 +95,7 @@ public final class RolesCommand {
             role.getMetaBuilder().putAllLabels(labels);
         }
         if (role.getPermissionsCount() == 0) {
-            throw OptionValues.invalid("NAME", name, "at least one --permission, or a --file that has some");
+            throw OptionValues.invalid("NAME", name, "at least one --permission, or a --file with permissions");
         }
         return access.mesh.mutate(
                 AccessServiceGrpc.getPutRoleMethod(),

@@ -43,8 +43,9 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "grant",
         description = {
-            "Gives a team its access: binds it, issues a token, and writes the files by which it connects.",
-            "Of several of --namespace, --cluster and --config each holds. For anything finer: bindings grant, tokens issue."
+            "Grants a team access: creates bindings, issues a token, and writes the connection files.",
+            "--namespace, --cluster and --config each grant access separately. For finer control, use bindings grant"
+                    + " and tokens issue."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class TeamCommand implements Callable<Integer> {
@@ -78,7 +79,7 @@ public final class TeamCommand implements Callable<Integer> {
     @ParentCommand
     AccessCommand access;
 
-    @Parameters(paramLabel = "PRINCIPAL", description = "What the team is called in the audit history.")
+    @Parameters(paramLabel = "PRINCIPAL", description = "The team's principal name, as shown in the audit history.")
     String principal;
 
     @Option(
@@ -86,8 +87,9 @@ public final class TeamCommand implements Callable<Integer> {
             paramLabel = "JOB",
             required = true,
             description =
-                    "operator (mesh.operate), reader (mesh.read), ci (as operator, for 12h), auditor, worker (owns and"
-                            + " routes to the shards of --namespace) or service (registers in --role, and finds other services).")
+                    "Kind of access: operator (mesh.operate), reader (mesh.read), ci (like operator, for 12h), auditor,"
+                            + " worker (owns and routes to the shards of --namespace) or service (registers in --role,"
+                            + " and discovers other services).")
     Job job;
 
     @Mixin
@@ -98,7 +100,8 @@ public final class TeamCommand implements Callable<Integer> {
             paramLabel = "ROLE",
             split = ",",
             description =
-                    "The peer role in which a service registers. For a worker, only if it registers as a service too.")
+                    "The peer role in which a service registers. A worker needs it only if it also registers"
+                            + " as a service.")
     @Nullable
     List<String> roles;
 
@@ -114,7 +117,7 @@ public final class TeamCommand implements Callable<Integer> {
     @Option(
             names = "--for",
             paramLabel = "TIME",
-            description = "Until when all of it holds: 1s to 366d. Default: 30d; of ci 12h.")
+            description = "How long the access is valid: 1s to 366d. Default: 30d, or 12h for ci.")
     @Nullable
     String life;
 
@@ -122,13 +125,16 @@ public final class TeamCommand implements Callable<Integer> {
             names = "--context-out",
             paramLabel = "DIR",
             required = true,
-            description = "Where client.yaml, the token and the CA go, for the team alone to read.")
+            description =
+                    "Directory for client.yaml, the token and the CA certificate. Only the team should be"
+                            + " able to read it.")
     Path directory;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
+    @Option(names = "--reason", paramLabel = "TEXT", description =
+            "Reason for the change, recorded in the audit history.")
     String reason = "";
 
-    @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
+    @Option(names = "--ticket", paramLabel = "TICKET", description = "Change ticket, recorded in the audit history.")
     String ticket = "";
 
     @Override
@@ -207,7 +213,7 @@ public final class TeamCommand implements Callable<Integer> {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
                 "cannot write to " + directory + ": " + e,
-                "Name a directory of your own.",
+                "Specify a directory that you can write to.",
                 e);
     }
 
@@ -217,20 +223,20 @@ public final class TeamCommand implements Callable<Integer> {
 
     private void checkOptions() {
         if (!isApplication() && (roles != null || calls != null)) {
-            throw misused("--role and --calls are for --as service and --as worker", "Leave them out.");
+            throw misused("--role and --calls are for --as service and --as worker", "Remove these options.");
         }
         if (job == Job.worker && scope.namespaces == null) {
-            throw misused("--as worker needs --namespace", "Name the namespace whose shards it owns.");
+            throw misused("--as worker needs --namespace", "Specify the namespace whose shards the worker owns.");
         }
         if (job == Job.service && roles == null) {
-            throw misused("--as service needs --role", "Name the peer role in which it registers.");
+            throw misused("--as service needs --role", "Specify the peer role in which the service registers.");
         }
         if (job == Job.service && scope.namespaces != null) {
             throw misused(
                     "--as service takes no --namespace", "For a service that owns shards, use --as worker --role.");
         }
         if (isApplication() && scope.clusters != null) {
-            throw misused("--as " + job + " takes no --cluster", "For finer rights, use: mesh access bindings grant.");
+            throw misused("--as " + job + " takes no --cluster", "For finer control, use: mesh access bindings grant.");
         }
     }
 

@@ -30,42 +30,46 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh access tokens}. */
 @Command(
         name = "tokens",
-        description = "Bearer tokens that the registry issues.",
+        description = "Manages the bearer tokens that the registry issues.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class TokensCommand {
-    private static final String ID = "The token's id, as the list shows it: not its secret.";
+    private static final String ID = "The token's id as shown in the list, not its secret.";
 
     @ParentCommand
     AccessCommand access;
 
-    @Command(description = "Lists tokens in order of id; never a secret.")
+    @Command(description = "Lists tokens in order of id, without their secrets.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Exactly this one.") @Nullable
+            @Option(names = "--principal", paramLabel = "PRINCIPAL", description =
+                    "Filter by principal (exact match).") @Nullable
                     String principal,
-            @Option(names = "--batch", paramLabel = "ID", description = "Exactly this one.") @Nullable String batch,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search,
+            @Option(names = "--batch", paramLabel = "ID", description =
+                    "Filter by batch (exact match).") @Nullable String batch,
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id.") @Nullable String search,
             @Option(
                             names = "--ending-within",
                             paramLabel = "TIME",
-                            description = "Only those that still hold, and end within this time, for example 7d.")
+                            description = "Only valid tokens that expire within this duration, for example 7d.")
                     @Nullable
                     String ending,
             @Option(
                             names = "--ending",
                             paramLabel = "TIME",
-                            description = "Only those that end before, ended ones included: 14d from now, or"
-                                    + " 2027-01-31T12:00:00Z.")
+                            description =
+                                    "Only tokens that expire before this time, including expired ones: 14d (from now)"
+                                            + " or 2027-01-31T12:00:00Z.")
                     @Nullable
                     String before,
             @Option(
                             names = "--unused-for",
                             paramLabel = "TIME",
                             description =
-                                    "Only those that are older than this time and were not used in it, for example"
-                                            + " 30d.")
+                                    "Only tokens that are older than this duration and were not used during it, for"
+                                            + " example 30d.")
                     @Nullable
                     String unused) {
         ListTokensRequest.Builder request = ListTokensRequest.newBuilder()
@@ -100,7 +104,7 @@ public final class TokensCommand {
         return 0;
     }
 
-    @Command(description = "Shows one token; never its secret.")
+    @Command(description = "Shows one token, without its secret.")
     int get(@Parameters(paramLabel = "ID", description = ID) String id) {
         return access.mesh.show(
                 AccessServiceGrpc.getGetTokenMethod(),
@@ -110,32 +114,36 @@ public final class TokensCommand {
 
     @Command(
             description = {
-                "Issues a token. Its secret is printed here and never again.",
-                "It can do what is bound to its principal and groups: see bindings grant."
+                "Issues a token. Its secret is printed only once.",
+                "The token has the permissions bound to its principal and groups; see bindings grant."
             })
     int issue(
-            @Parameters(paramLabel = "PRINCIPAL", description = "Who its bearer is.") String principal,
+            @Parameters(paramLabel = "PRINCIPAL", description =
+                    "The principal that the token authenticates as.") String principal,
             @Option(
                             names = "--group",
                             paramLabel = "GROUP",
                             split = ",",
-                            description = "A group that its bearer is in. Repeatable.")
+                            description = "A group that the token's bearer belongs to. Repeatable.")
                     @Nullable
                     List<String> groups,
-            @Option(names = "--ttl", paramLabel = "TIME", description = "1s to 366d. Default: 30d.") @Nullable
+            @Option(names = "--ttl", paramLabel = "TIME", description =
+                    "Lifetime of the token: 1s to 366d. Default: 30d.") @Nullable
                     String ttl,
-            @Option(names = "--batch", paramLabel = "ID", description = "Tokens that can be revoked together.")
+            @Option(names = "--batch", paramLabel = "ID", description =
+                    "Batch name; the tokens of a batch can be revoked together.")
                     @Nullable
                     String batch,
             @Option(
                             names = "--scope-max",
                             paramLabel = "SCOPE",
-                            description = "The widest scope that it can use, whatever its principal holds, for example"
-                                    + " mesh.read. Default: no limit of its own.")
+                            description =
+                                    "The widest scope that the token may use, regardless of its principal's bindings,"
+                                            + " for example mesh.read. Default: no extra limit.")
                     @Nullable
                     String scopeMax,
             @Option(names = "--description", paramLabel = "TEXT") @Nullable String description,
-            @Option(names = "--secret-only", description = "Print the secret and nothing else, for a file or a pipe.")
+            @Option(names = "--secret-only", description = "Print only the secret, for a file or a pipe.")
                     boolean secretOnly,
             @Mixin MutationFlags flags) {
         SecretOnce.check(secretOnly, flags);
@@ -165,7 +173,7 @@ public final class TokensCommand {
                 .issue(AccessServiceGrpc.getIssueTokenMethod(), request.build(), secretOnly, flags);
     }
 
-    @Command(description = "Revokes a token at once, on every node.")
+    @Command(description = "Revokes a token immediately on every node.")
     int revoke(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Option(names = "--force", description = RolesCommand.FORCE) boolean force,
@@ -178,9 +186,10 @@ public final class TokensCommand {
                 id);
     }
 
-    @Command(name = "revoke-batch", description = "Revokes all tokens of a batch at once, under one revision.")
+    @Command(name = "revoke-batch", description = "Revokes all tokens of a batch in one revision.")
     int revokeBatch(
-            @Parameters(paramLabel = "BATCH", description = "As it was given to issue.") String batch,
+            @Parameters(paramLabel = "BATCH", description =
+                    "The batch name that was used with issue --batch.") String batch,
             @Option(names = "--force", description = RolesCommand.FORCE) boolean force,
             @Mixin MutationFlags flags) {
         flags.confirm("revoke", batch, access.mesh.streams());

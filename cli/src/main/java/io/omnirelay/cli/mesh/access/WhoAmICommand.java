@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code omnirelay mesh whoami}. */
-@Command(name = "whoami", description = "Shows as whom the quorum knows you, and what you may do.")
+@Command(name = "whoami", description = "Shows your principal and your permissions.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
 public final class WhoAmICommand implements Callable<Integer> {

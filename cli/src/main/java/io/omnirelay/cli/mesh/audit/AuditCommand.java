@@ -34,7 +34,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh audit}. */
 @Command(
         name = "audit",
-        description = "Who changed what, when and why.",
+        description = "Shows the audit history: who changed what, when and why.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -45,8 +45,8 @@ public final class AuditCommand {
 
     @Command(
             description = {
-                "Lists entries, oldest first: changes, and attempts that were refused, gathered.",
-                "--actor and --verb find both."
+                "Lists audit entries, oldest first: changes, and aggregated denied attempts.",
+                "--actor and --verb filter both."
             })
     int list(
             @Mixin ListFlags flags,
@@ -61,10 +61,11 @@ public final class AuditCommand {
             @Option(
                             names = "--name",
                             paramLabel = "NAME",
-                            description = "With --kind: the record; of a shard namespace/shard.")
+                            description = "With --kind: the record's name (NAMESPACE/SHARD for a shard).")
                     @Nullable
                     String name,
-            @Option(names = "--verb", paramLabel = "VERB", description = "For example CordonPeer.") @Nullable
+            @Option(names = "--verb", paramLabel = "VERB", description =
+                    "Filter by RPC, for example CordonPeer.") @Nullable
                     String verb,
             @Option(names = "--request-id", paramLabel = "ID") @Nullable String requestId,
             @Option(names = "--ticket", paramLabel = "TICKET") @Nullable String ticket,
@@ -74,7 +75,8 @@ public final class AuditCommand {
             @Option(names = "--descending", description = "Newest first.") boolean descending,
             @Option(
                             names = "--heads",
-                            description = "Without what the records hold, for who may see no more: the role auditor.")
+                            description =
+                                    "Omit record contents. Use this with the auditor role, which may not read them.")
                     boolean heads) {
         try (Session session = mesh.sessionOfOneRegion()) {
             ListAuditRequest request = ListAuditRequest.newBuilder()
@@ -106,7 +108,7 @@ public final class AuditCommand {
         return 0;
     }
 
-    /** The fields of both are the same. */
+    /** Both request types have the same fields. */
     private static ListAuditHeadsRequest heads(ListAuditRequest request) {
         try {
             return ListAuditHeadsRequest.parseFrom(request.toByteString());
@@ -123,7 +125,7 @@ public final class AuditCommand {
                 GetAuditEntryResponse::getEntry);
     }
 
-    @Command(description = "Counts the entries that are kept.")
+    @Command(description = "Counts the retained audit entries.")
     int count() {
         try (Session session = mesh.session()) {
             CountAuditResponse count = AuditWalk.total(new AuditWalk(session).count());
@@ -135,21 +137,23 @@ public final class AuditCommand {
 
     @Command(
             description = {
-                "Recomputes the hash chain of the entries that are kept, and compares it with what every node says.",
-                "With --node: with what that node says."
+                "Recomputes the hash chain of the retained entries, and compares it with the hash that each"
+                        + " node reports.",
+                "With --node, compares it with that node only."
             },
             exitCodeListHeading = "Exit codes:%n",
             exitCodeList = {
-                "0:Every entry follows the one before, and all nodes agree.",
-                "1:An entry or a node's hash does not fit.",
-                "9:A node did not answer; everything else fits."
+                "0:The hash chain is intact, and all nodes agree.",
+                "1:The hash of an entry or a node does not match.",
+                "9:A node did not answer; everything else matches."
             })
     int verify(
             @Option(
                             names = "--after",
                             paramLabel = "REVISION=HASH",
-                            description = "Begin behind this revision, of which a verification before has told the"
-                                    + " hash. Default: with the oldest entry.")
+                            description =
+                                    "Start after this revision and hash, as printed by an earlier verification."
+                                            + " Default: start at the oldest entry.")
                     @Nullable
                     String after) {
         AuditVerification.Link link = after == null ? null : AuditVerification.Link.parse("--after", after);
@@ -163,25 +167,29 @@ public final class AuditCommand {
 
     @Command(
             description = {
-                "Writes entries as JSON, one a line, oldest first.",
-                "Up to what is there when it begins; the hash chain is over their binary form: see verify."
+                "Exports entries as JSON, one per line, oldest first.",
+                "Includes the entries that exist when the export starts. The hash chain covers their binary"
+                        + " form; see verify."
             })
     int export(
-            @Option(names = "--from", paramLabel = "REVISION", description = "Inclusive. Default: the oldest kept.")
+            @Option(names = "--from", paramLabel = "REVISION", description =
+                    "First revision, inclusive. Default: the oldest retained.")
                     long from,
-            @Option(names = "--to", paramLabel = "REVISION", description = "Inclusive. Default: the newest.") long to,
+            @Option(names = "--to", paramLabel = "REVISION", description =
+                    "Last revision, inclusive. Default: the newest.") long to,
             @Mixin AuditPeriod period,
             @Option(
                             names = {"-o", "--file"},
                             paramLabel = "FILE",
-                            description = "Where to write. Default: standard output.")
+                            description = "Output file. Default: standard output.")
                     @Nullable
                     Path file) {
         if (mesh.global().format() == Format.YAML) {
-            throw OptionValues.invalid("--output", "yaml", "json or nothing: an export is lines of JSON");
+            throw OptionValues.invalid("--output", "yaml", "json or omit the option; an export is always JSON lines");
         }
         if (from < 0 || to < 0 || (to > 0 && from > to)) {
-            throw OptionValues.invalid("--from", from + ", --to: '" + to, "revisions ≥ 1, from ≤ to");
+            throw OptionValues.invalid("--from", from + ", --to: '" + to,
+                    "revisions of 1 or more, with --from not above --to");
         }
         try (Session session = mesh.sessionOfOneRegion()) {
             AuditWalk walk = new AuditWalk(session);
@@ -202,7 +210,7 @@ public final class AuditCommand {
         return 0;
     }
 
-    /** Ends early when nobody reads any more. */
+    /** Stops early when the reader closes the output. */
     private static void lines(AuditWalk walk, long from, long to, AuditPeriod period, PrintStream out) {
         walk.each(from, to, entry -> {
             if (period.isWanted(entry)) {

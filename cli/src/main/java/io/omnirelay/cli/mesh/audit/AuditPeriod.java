@@ -15,16 +15,17 @@ final class AuditPeriod {
     @Option(
             names = "--since",
             paramLabel = TIME,
-            description = "Entries of this time or later: 2027-01-31T12:00:00Z, or so long ago: 15m, 12h, 30d.")
+            description = "Only entries at or after this time: 2027-01-31T12:00:00Z, or an age such as 15m, 12h, 30d.")
     private @Nullable String since;
 
-    @Option(names = "--until", paramLabel = TIME, description = "Entries before this time; as --since.")
+    @Option(names = "--until", paramLabel = TIME, description =
+            "Only entries before this time; same format as --since.")
     private @Nullable String until;
 
     @Option(
             names = "--outcome",
             paramLabel = "OUTCOME",
-            description = "applied: changes alone; denied: refused attempts alone.")
+            description = "Filter by outcome: applied (changes) or denied (refused attempts).")
     private @Nullable String outcome;
 
     /**

@@ -41,9 +41,10 @@ final class AuditReport {
                 ? "no entries to verify"
                 : "verified " + verified.entries() + " entries, revisions " + verified.from() + "–"
                         + verified.end().revision();
-        streams.out().println(what + (verified.oldestTaken() ? "; the oldest one's own hash as it stands" : ""));
+        streams.out().println(what + (verified.oldestTaken() ?
+                "; the oldest entry's hash could not be recomputed and was taken as is" : ""));
         streams.out()
-                .println("for the next one: --after " + verified.end().revision() + "="
+                .println("to continue from here: --after " + verified.end().revision() + "="
                         + verified.end().hex());
     }
 

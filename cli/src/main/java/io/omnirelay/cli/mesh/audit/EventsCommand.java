@@ -24,8 +24,9 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "events",
         description = {
-            "Shows every change of the registry as it happens, until Ctrl-C.",
-            "With --json a line per message: opened, state, synced, change, bookmark, each with a resume token."
+            "Streams every change in the registry, until Ctrl-C.",
+            "With --json, prints one line per message (opened, state, synced, change, bookmark), each with a"
+                    + " resume token."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class EventsCommand implements Callable<Integer> {
@@ -37,50 +38,51 @@ public final class EventsCommand implements Callable<Integer> {
             names = "--kind",
             paramLabel = "KIND",
             split = ",",
-            description = "peer, cluster, shard, config, leadership, replication. Default: all.")
+            description = "Filter by record kind: peer, cluster, shard, config, leadership, replication. Default: all.")
     @Nullable
     List<String> kinds;
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "With one --kind: the record; of a shard NAMESPACE/SHARD.")
+            description = "With a single --kind: the record's name (NAMESPACE/SHARD for a shard).")
     @Nullable
     String name;
 
     @Option(
             names = {"-n", "--namespace"},
             paramLabel = "NAMESPACE",
-            description = "Of shards.")
+            description = "Filter shards by namespace.")
     @Nullable
     String namespace;
 
     @Option(
             names = {"-l", "--selector"},
             paramLabel = "SELECTOR",
-            description = "By labels: key=value, key!=value, key, !key, joined by commas.")
+            description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
     @Nullable
     String selector;
 
-    @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name.")
+    @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the name.")
     @Nullable
     String search;
 
     @Option(
             names = "--from-revision",
             paramLabel = "N",
-            description = "Begin with this revision. Default: with the next.")
+            description = "Start at this revision. Default: the next one.")
     @Nullable
     Long fromRevision;
 
-    @Option(names = "--resume", paramLabel = "TOKEN", description = "Go on after the message with this resume token.")
+    @Option(names = "--resume", paramLabel = "TOKEN", description = "Resume after the message with this resume token.")
     @Nullable
     String resume;
 
-    @Option(names = "--initial-state", description = "Begin with every record as it is.")
+    @Option(names = "--initial-state", description = "Start with the current state of every record.")
     boolean initialState;
 
-    @Option(names = "--until-synced", description = "End when everything is shown that was acknowledged before.")
+    @Option(names = "--until-synced", description =
+            "Exit after showing all changes that were acknowledged before the start.")
     boolean untilSynced;
 
     @Override
@@ -105,8 +107,8 @@ public final class EventsCommand implements Callable<Integer> {
                 > 1) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    "--from-revision, --resume and --initial-state exclude each other",
-                    "Give one of them, or none to begin with the next change.");
+                    "--from-revision, --resume and --initial-state are mutually exclusive",
+                    "Specify one of them, or none to start with the next change.");
         }
         WatchOptions.Builder options = WatchOptions.newBuilder();
         if (resume != null) {

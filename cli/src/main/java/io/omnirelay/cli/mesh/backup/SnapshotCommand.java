@@ -38,12 +38,12 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh snapshot}. */
 @Command(
         name = "snapshot",
-        description = "Backups of the registry: all records and their history.",
+        description = "Manages backups of the registry's records and their history.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class SnapshotCommand {
-    /** Large registries take their time for a step. */
+    /** A step can take long on a large registry. */
     static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
     /** A backup that is dated further ahead than this was saved with a wrong clock, so its age is unknown. */
@@ -54,28 +54,32 @@ public final class SnapshotCommand {
 
     @Command(
             description = {
-                "Saves the registry while it serves.",
-                "To a file: everything. To a directory: the first time everything, then what has happened"
-                        + " since, and everything again when the last full backup is old or cannot be continued."
+                "Saves a backup while the registry keeps serving.",
+                "A file gets a full backup. A directory gets a full backup first and incremental ones after that, with"
+                        + " a new full backup when the last one is old or cannot be continued."
             },
-            footer = {"", "A backup holds the hashes of tokens, but neither tokens nor keys."})
+            footer = {"", "A backup contains the hashes of tokens, but no tokens or keys."})
     int save(
             @Parameters(
                             paramLabel = "FILE|DIR",
-                            description = "A directory is made if its name ends with /. - is standard output.")
+                            description =
+                                    "Target file or directory; - for standard output. A directory is created if its"
+                                            + " name ends with /.")
                     String name,
             @Option(
                             names = "--full-every",
                             paramLabel = "DURATION",
                             description =
-                                    "Of a directory: age of the last full backup that asks for another. Default: 7d.")
+                                    "For a directory: save a new full backup when the last one is this old."
+                                            + " Default: 7d.")
                     @Nullable
                     String fullEvery,
             @Option(
                             names = "--keep",
                             paramLabel = "DURATION",
-                            description = "Of a directory: then remove backups that no revision of this time needs."
-                                    + " Default: remove none.")
+                            description =
+                                    "For a directory: after saving, remove backups that are not needed to restore any"
+                                            + " revision within this period. Default: remove none.")
                     @Nullable
                     String keep,
             @Option(
@@ -86,7 +90,7 @@ public final class SnapshotCommand {
             @Option(
                             names = "--bytes-per-second",
                             paramLabel = "N",
-                            description = "Read no faster, counted before compression. Default: no limit.")
+                            description = "Read rate limit, before compression. Default: no limit.")
                     long bytesPerSecond) {
         Duration age = fullEvery == null ? Duration.ofDays(7) : OptionValues.duration("--full-every", fullEvery);
         Duration kept = keep == null ? null : OptionValues.duration("--keep", keep);
@@ -97,15 +101,17 @@ public final class SnapshotCommand {
         if (!isDirectory && (fullEvery != null || keep != null)) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    (fullEvery != null ? "--full-every" : "--keep") + " needs a directory, and " + target + " is none",
-                    "End its name with / to make it, or leave the option out to save one file.");
+                    (fullEvery != null ? "--full-every" : "--keep") + " needs a directory, and " + target
+                            + " is not one",
+                    "End the name with / to create the directory, or omit the option to save a single file.");
         }
         if (pruneOthers && kept == null) {
-            throw OptionValues.invalid("--prune-other-histories", "true", "--keep with it");
+            throw OptionValues.invalid("--prune-other-histories", "true", "--keep as well");
         }
         Streams streams = mesh.streams();
         if (isStandardOutput && streams.outTerminal()) {
-            throw OptionValues.invalid("FILE|DIR", "-", "a pipe or a file as standard output: a backup is binary");
+            throw OptionValues.invalid("FILE|DIR", "-",
+                    "a file, or redirect standard output to a pipe or a file; a backup is binary");
         }
         try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
             SnapshotSaving saving = new SnapshotSaving(session, mesh.streams(), bytesPerSecond);
@@ -159,8 +165,8 @@ public final class SnapshotCommand {
         } catch (IOException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    "cannot make " + FileTrouble.of(e),
-                    "Name a directory that exists, or whose parent does.",
+                    "cannot create " + FileTrouble.of(e),
+                    "Specify a directory that exists, or whose parent exists.",
                     e);
         }
     }
@@ -178,7 +184,7 @@ public final class SnapshotCommand {
     }
 
     @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
-    @Command(description = "Lists the backups that can be restored, and their revisions. Warns of all others.")
+    @Command(description = "Lists the restorable backups and their revisions, and warns about all others.")
     int list(@Parameters(paramLabel = "FILE|DIR") Path source) {
         try (BackupFolder folder = open(source)) {
             List<BackupFile> usable = new ArrayList<>();
@@ -200,12 +206,14 @@ public final class SnapshotCommand {
 
     @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
     @Command(
-            description = "Tells how old the newest backup is, and checks that it can be restored; for monitoring.",
+            description = "Reports the age of the newest backup and checks that it can be restored; for monitoring.",
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:It is young enough.", "1:It is older than --max-age, or cannot be restored."})
+            exitCodeList = {"0:The backup is recent enough.",
+                    "1:The backup is older than --max-age, or cannot be restored."})
     int status(
             @Parameters(paramLabel = "FILE|DIR") Path source,
-            @Option(names = "--max-age", paramLabel = "DURATION", description = "Default: 1d.") @Nullable
+            @Option(names = "--max-age", paramLabel = "DURATION", description =
+                    "Maximum age of the newest backup. Default: 1d.") @Nullable
                     String maxAge) {
         Duration limit = maxAge == null ? Duration.ofDays(1) : OptionValues.duration("--max-age", maxAge);
         try (BackupFolder folder = open(source)) {
@@ -247,7 +255,8 @@ public final class SnapshotCommand {
             description =
                     "Checks every backup, rebuilds the records, and compares them with the registry's content hash.",
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:All is well.", "1:A file is damaged, or the newest backup cannot be restored."})
+            exitCodeList = {
+                    "0:Verification succeeded.", "1:A file is damaged, or the newest backup cannot be restored."})
     int verify(@Parameters(paramLabel = "FILE|DIR") Path source) {
         try (BackupFolder folder = open(source)) {
             List<BackupCheck> checks = BackupCheck.of(folder);

@@ -45,13 +45,13 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "restore",
         description = {
-            "Makes the registry's records what they were at the time of a backup.",
-            "While it runs, the registry answers nobody else. Clients that watch begin anew."
+            "Restores the registry's records from a backup.",
+            "During the restore, the registry serves no other clients. Watches restart with the full state."
         },
         footer = {
             "",
-            "Tokens, certificates and members stay as they are. The backup's missing roles and bindings are",
-            "added, unless that could undo a revocation. Leaders and workers register again by themselves.",
+            "Tokens, certificates and members are unchanged. Missing roles and bindings are added from the backup,",
+            "unless that could undo a revocation. Leaders and workers register again automatically.",
             "To rebuild a lost quorum with its credentials: omnirelay quorum recover."
         })
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
@@ -62,34 +62,39 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
     @ParentCommand
     SnapshotCommand snapshot;
 
-    @Parameters(paramLabel = "FILE|DIR", description = "- is standard input.")
+    @Parameters(paramLabel = "FILE|DIR", description = "Backup file or directory; - for standard input.")
     Path source;
 
-    @Option(names = "--revision", paramLabel = "N", description = "Default: the newest.")
+    @Option(names = "--revision", paramLabel = "N", description = "Revision to restore. Default: the newest.")
     @Nullable
     Long revision;
 
     @Option(
             names = "--time",
             paramLabel = "TIME",
-            description = "The last revision until then: RFC 3339, or how long ago, for example 2h.")
+            description = "Restore the last revision up to this time: RFC 3339, or an age such as 2h.")
     @Nullable
     String time;
 
     @Option(
             names = "--history",
             paramLabel = "ID",
-            description = "Of a directory with several. Default: the newest of this quorum, else the newest.")
+            description =
+                    "History to restore if the directory has several. Default: the newest of this quorum,"
+                            + " otherwise the newest.")
     @Nullable
     String history;
 
-    @Option(names = "--replace", description = "Also if the registry holds records. They are saved to --former first.")
+    @Option(names = "--replace", description =
+            "Restore even if the registry has records. They are first saved to the --former file.")
     boolean replace;
 
     @Option(
             names = "--former",
             paramLabel = "FILE",
-            description = "Where to. Default: before-restore-TIME.backup in this directory.")
+            description =
+                    "File for the backup of the replaced records. Default: before-restore-TIME.backup in the"
+                            + " current directory.")
     @Nullable
     Path former;
 
@@ -100,26 +105,28 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
 
     @Option(
             names = "--skip-lease-wait",
-            description = "The backup's leaders and workers have stopped: do not wait for their leases.")
+            description =
+                    "Do not wait for the leases of the backup's leaders and workers. Use only if they have stopped.")
     boolean skipLeaseWait;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
+    @Option(names = "--reason", paramLabel = "TEXT", description =
+            "Reason for the change, recorded in the audit history.")
     @Nullable
     String reason;
 
-    @Option(names = "--ticket", paramLabel = "TICKET", description = "The change ticket, for the audit history.")
+    @Option(names = "--ticket", paramLabel = "TICKET", description = "Change ticket, recorded in the audit history.")
     @Nullable
     String ticket;
 
     @Option(
             names = "--request-approval",
-            description = "Ask for the approval that a policy wants, instead of changing anything.")
+            description = "Request the approval that a policy requires, instead of restoring.")
     boolean requestApproval;
 
     @Option(
             names = "--approval",
             paramLabel = "ID",
-            description = "Under this approval, once it is given. Name the same --revision.")
+            description = "Restore under this granted approval. Specify the same --revision as in the request.")
     @Nullable
     String approval;
 
@@ -168,7 +175,7 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
         if (dryRun) {
             streams.out()
                     .println("dry run, would restore the records " + when
-                            + (holdsRecords && !replace ? "; the registry holds records: they need --replace" : ""));
+                            + (holdsRecords && !replace ? "; the registry holds records, so you need --replace" : ""));
             accessChanges(session, point, skipsGrants).forEach(streams.out()::println);
             return;
         }
@@ -263,6 +270,6 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
         } else {
             saving.toFile(file);
         }
-        snapshot.mesh.streams().err().println("The records of now are saved in " + file);
+        snapshot.mesh.streams().err().println("The current records are saved in " + file);
     }
 }

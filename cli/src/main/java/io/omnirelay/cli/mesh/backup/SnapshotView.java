@@ -70,7 +70,7 @@ final class SnapshotView {
             streams.err().println((check.isFailure() ? "error: " : "warning: ") + Visible.line(problem));
         } else if (format == Format.TABLE) {
             streams.out()
-                    .println(name(file) + ": whole, " + file.end().getRecords() + " records, "
+                    .println(name(file) + ": intact, " + file.end().getRecords() + " records, "
                             + file.end().getEntries() + " entries of history"
                             + (check.isCompared() ? "; the rebuilt records match the content hash" : ""));
         } else {

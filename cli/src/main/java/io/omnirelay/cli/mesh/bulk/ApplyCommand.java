@@ -11,8 +11,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh apply}. */
 @Command(
         name = "apply",
-        description = "Makes the records of a file in the registry what the file says, and shows what that changes.",
-        footer = {"", "As import --upsert. Records that the file does not name stay as they are."})
+        description = "Updates the registry to match the records in a file, and shows the changes.",
+        footer = {"", "Same as import --upsert. Records that are not in the file are unchanged."})
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ApplyCommand implements Callable<Integer> {
     @ParentCommand
@@ -21,7 +21,7 @@ public final class ApplyCommand implements Callable<Integer> {
     @Mixin
     RecordsFile file;
 
-    @Option(names = "--dry-run", description = "Ask the registry what would happen, and change nothing.")
+    @Option(names = "--dry-run", description = "Show what would happen, without changing anything.")
     boolean dryRun;
 
     @Mixin

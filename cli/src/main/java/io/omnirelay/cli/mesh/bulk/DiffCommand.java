@@ -14,7 +14,8 @@ import picocli.CommandLine.ParentCommand;
         name = "diff",
         description = "Shows what apply would change; changes nothing.",
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:The registry is what the file says.", "1:It is not.", "2 and more:It could not be found out."
+        exitCodeList = {"0:The registry matches the file.",
+                "1:There are differences.", "2 and more:The comparison failed."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class DiffCommand implements Callable<Integer> {

@@ -33,15 +33,15 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh export}. */
 @Command(
         name = "export",
-        description = "Writes the registry's records as a file for import.",
+        description = "Exports the registry's records as a file for import.",
         footer = {
             "",
-            "Of each record the file has what an import can give: no revisions and no history. Leases,",
-            "leaderships, workers, rebalance plans, tokens, certificates and approvals are left out, and",
-            "the rights that the quorum gave at its first start: each has its own. Each kind is read at one",
-            "revision of its own.",
+            "The file has only the fields that an import can set: no revisions and no history. Leases,",
+            "leaderships, workers, rebalance plans, tokens, certificates and approvals are omitted, as are",
+            "the permissions that each quorum grants at its first start. Each kind is read at a single",
+            "revision, which can differ between kinds.",
             "",
-            "Of a member without a majority: --node NODE --consistency local"
+            "To export from a member that has no majority: --node NODE --consistency local"
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ExportCommand implements Callable<Integer> {
@@ -57,7 +57,7 @@ public final class ExportCommand implements Callable<Integer> {
     @Option(
             names = {"-o", "--file"},
             paramLabel = "FILE",
-            description = "Where to write. Default: standard output.")
+            description = "Output file. Default: standard output.")
     @Nullable
     Path file;
 
@@ -65,7 +65,7 @@ public final class ExportCommand implements Callable<Integer> {
             names = "--only",
             split = ",",
             paramLabel = "KIND",
-            description = "Records of these kinds only, as in import.")
+            description = "Export only these kinds of records; same values as for import.")
     @Nullable
     List<String> only;
 
@@ -77,7 +77,7 @@ public final class ExportCommand implements Callable<Integer> {
         Set<RecordKind> kinds = only == null ? EnumSet.allOf(RecordKind.class) : RecordKind.ofKeys(only);
         try (Session session = Session.open(mesh.global(), streams, PAGE_TIMEOUT_DEFAULT)) {
             if (only == null && QuorumLevel.isFirst(session, false)) {
-                // There can be none, and a member of the first release has no verb for them.
+                // There can be none, and a member of the first release has no RPC for them.
                 kinds.remove(RecordKind.REBALANCE_POLICY);
                 kinds.remove(RecordKind.SERVICE);
             }

@@ -14,32 +14,32 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh import}. */
 @Command(
         name = "import",
-        description = "Creates the records of a file in the registry.",
+        description = "Imports the records of a file into the registry.",
         footer = {
             "",
-            "The file is checked as a whole before anything is sent. A record that exists and differs is",
-            "a failure, unless --skip-existing or --upsert say otherwise. Repeating an import with the",
-            "same --import-id makes each change at most once, whatever interrupted it."
+            "The whole file is validated before anything is sent. A record that exists and differs is",
+            "an error, unless --skip-existing or --upsert is set. Repeating an interrupted import with the",
+            "same --import-id applies each change at most once."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class ImportCommand implements Callable<Integer> {
     @ParentCommand
     MeshCommand mesh;
 
-    @Parameters(paramLabel = "FILE", description = "YAML or JSON of kind Mesh; - for standard input.")
+    @Parameters(paramLabel = "FILE", description = "YAML or JSON file of kind Mesh; - for standard input.")
     String file;
 
     @Option(
             names = "--dry-run",
-            description = "Ask the registry what would happen, show each record that would change, and change nothing.")
+            description = "Show each record that would change, without changing anything.")
     boolean dryRun;
 
-    @Option(names = "--skip-existing", description = "Leave records alone that exist and differ.")
+    @Option(names = "--skip-existing", description = "Skip records that exist and differ.")
     boolean skipExisting;
 
     @Option(
             names = "--upsert",
-            description = "Make records that exist what the file says; what it leaves out of a record goes.")
+            description = "Update existing records to match the file; fields that the file omits are cleared.")
     boolean upsert;
 
     @Mixin
@@ -49,7 +49,7 @@ public final class ImportCommand implements Callable<Integer> {
     public Integer call() {
         if (skipExisting && upsert) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--skip-existing and --upsert exclude each other", "");
+                    ErrorCode.INVALID_REQUEST, "--skip-existing and --upsert are mutually exclusive", "");
         }
         OnExisting onExisting = upsert ? OnExisting.UPDATE : skipExisting ? OnExisting.SKIP : OnExisting.FAIL;
         return flags.run(mesh, file, onExisting, dryRun, dryRun).exitCode();

@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 final class ImportFlags {
     private static final Duration RECORD_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
-    /** The exit code of a command that Ctrl-C has ended. */
+    /** The exit code of a command that was interrupted by Ctrl-C. */
     private static final int INTERRUPTED = 130;
 
     @Option(
@@ -48,21 +48,23 @@ final class ImportFlags {
     @Option(
             names = "--concurrency",
             paramLabel = "N",
-            description = "Records under way at once, 1–1024. Default: ${DEFAULT-VALUE}.")
+            description = "Number of records in flight, 1–1024. Default: ${DEFAULT-VALUE}.")
     int concurrency = 32;
 
-    @Option(names = "--import-id", paramLabel = "ID", description = "Identifies the import. Default: a new one.")
+    @Option(names = "--import-id", paramLabel = "ID", description =
+            "Id of the import; reuse it to resume an interrupted one. Default: a new id.")
     @Nullable
     String importId;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "For the audit history. Default: import of FILE.")
+    @Option(names = "--reason", paramLabel = "TEXT", description =
+            "Reason recorded in the audit history. Default: import of FILE.")
     @Nullable
     String reason;
 
     @Option(
             names = "--ticket",
             paramLabel = "TICKET",
-            description = "The change ticket, which clusters require. Default: import-ID.")
+            description = "Change ticket, which changes to clusters require. Default: import-ID.")
     @Nullable
     String ticket;
 
@@ -76,7 +78,7 @@ final class ImportFlags {
      */
     ImportSummary run(MeshCommand mesh, String file, OnExisting onExisting, boolean dryRun, boolean detailed) {
         if (concurrency < 1 || concurrency > 1024) {
-            throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "1 to 1024");
+            throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }
         Streams streams = mesh.streams();
         Format format = mesh.global().format();
@@ -116,9 +118,9 @@ final class ImportFlags {
                 report(streams, format, summary, id, dryRun, changes);
                 if (run.isBroken()) {
                     streams.err()
-                            .println("The import has ended before its time, with "
+                            .println("The import stopped early, with "
                                     + (summary.of(Fate.NOT_TRIED) + summary.of(Fate.UNANSWERED))
-                                    + " records left. To go on, repeat the command with --import-id " + id);
+                                    + " records left. To resume, repeat the command with --import-id " + id);
                 }
             }
         }

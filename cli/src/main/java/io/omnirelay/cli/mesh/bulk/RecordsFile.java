@@ -8,14 +8,15 @@ import picocli.CommandLine.Parameters;
 
 /** The file of a command, given as an argument or by the option that kubectl has for it. */
 final class RecordsFile {
-    @Parameters(arity = "0..1", paramLabel = "FILE", description = "YAML or JSON of kind Mesh; - for standard input.")
+    @Parameters(arity = "0..1", paramLabel = "FILE", description =
+            "YAML or JSON file of kind Mesh; - for standard input.")
     @Nullable
     String argument;
 
     @Option(
             names = {"-f", "--filename"},
             paramLabel = "FILE",
-            description = "The same.")
+            description = "Same as the FILE argument.")
     @Nullable
     String option;
 
@@ -25,7 +26,7 @@ final class RecordsFile {
         if (name == null || (argument != null && option != null)) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
-                    "one file must be named",
+                    "exactly one file is required",
                     "For example: -f mesh.yaml, or - for standard input.");
         }
         return name;

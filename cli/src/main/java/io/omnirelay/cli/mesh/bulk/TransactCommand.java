@@ -14,7 +14,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh transact}. */
 @Command(
         name = "transact",
-        description = "Makes several changes together, under one revision, or none of them.",
+        description = "Applies several changes atomically, in one revision.",
         footer = {
             "",
             "The file holds the operations, for example:",
@@ -32,7 +32,7 @@ public final class TransactCommand implements Callable<Integer> {
             names = "--file",
             required = true,
             paramLabel = "FILE",
-            description = "The operations in YAML or JSON; - for standard input.")
+            description = "YAML or JSON file with the operations; - for standard input.")
     String file;
 
     @Mixin

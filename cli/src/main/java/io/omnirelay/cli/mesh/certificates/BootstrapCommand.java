@@ -38,26 +38,26 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh bootstrap}. */
 @Command(
         name = "bootstrap",
-        description = "How workloads and new members get an identity: join tokens and certificates.",
+        description = "Manages join tokens and certificates for workloads and new members.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class BootstrapCommand {
-    private static final String ID = "The token's id, as the list shows it: not its secret.";
+    private static final String ID = "The token's id as shown in the list, not its secret.";
 
     @ParentCommand
     MeshCommand mesh;
 
     /** What a token may be used for. */
     static final class Purpose {
-        @Option(names = "--role", paramLabel = "ROLE", description = "What the workload is, for example gateway.")
+        @Option(names = "--role", paramLabel = "ROLE", description = "The workload's role, for example gateway.")
         @Nullable
         String role;
 
         @Option(
                 names = "--member",
                 paramLabel = "NODE",
-                description = "For a new member of the quorum itself, of that node id, instead of a workload.")
+                description = "Issue the token for a new quorum member with this node id, instead of a workload.")
         @Nullable
         String member;
 
@@ -65,29 +65,32 @@ public final class BootstrapCommand {
                 names = "--host",
                 paramLabel = "HOST",
                 split = ",",
-                description = "With --member: by which names and addresses it is reached. 1 to 8.")
+                description = "With --member: the member's host names and addresses (1 to 8).")
         @Nullable
         List<String> hosts;
 
-        @Option(names = "--peer", paramLabel = "ID", description = "The one workload that may join. Default: any.")
+        @Option(names = "--peer", paramLabel = "ID", description = "The only workload that may join. Default: any.")
         @Nullable
         String peer;
 
         @Option(
                 names = "--spiffe-id",
                 paramLabel = "ID",
-                description = "Of the certificates: whole, or its path; /* at its end for any one segment. Default:"
-                        + " workload/ROLE/PEER, without --peer workload/ROLE/*.")
+                description =
+                        "SPIFFE id of the certificates, in full or as a path; a trailing /* matches any one segment."
+                                + " Default: workload/ROLE/PEER, or workload/ROLE/* without --peer.")
         @Nullable
         String spiffeId;
 
-        @Option(names = "--cluster", paramLabel = "ID", description = "Where the workload belongs.")
+        @Option(names = "--cluster", paramLabel = "ID", description = "The cluster that the workload belongs to.")
         String cluster = "";
 
-        @Option(names = "--environment", paramLabel = "NAME", description = "For example production.")
+        @Option(names = "--environment", paramLabel = "NAME", description =
+                "The workload's environment, for example production.")
         String environment = "";
 
-        @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Of each certificate. Repeatable.")
+        @Option(names = "--label", paramLabel = "KEY=VALUE", description =
+                "Label to set on each certificate. Repeatable.")
         @Nullable
         Map<String, String> labels;
 
@@ -100,10 +103,10 @@ public final class BootstrapCommand {
 
         private IssueJoinTokenRequest ofWorkload() {
             if (role == null) {
-                throw OptionValues.invalid("--role", "", "the role of a workload, or --member for a member");
+                throw OptionValues.invalid("--role", "", "--role for a workload, or --member for a member");
             }
             if (hosts != null) {
-                throw OptionValues.invalid("--host", String.join(",", hosts), "it with --member only");
+                throw OptionValues.invalid("--host", String.join(",", hosts), "--host only together with --member");
             }
             if (spiffeId != null && peer != null) {
                 throw OptionValues.invalid("--peer", peer, "either --peer or --spiffe-id");
@@ -116,10 +119,10 @@ public final class BootstrapCommand {
 
         private IssueJoinTokenRequest ofMember(String node) {
             if (role != null || peer != null || spiffeId != null) {
-                throw OptionValues.invalid("--member", node, "it without --role, --peer and --spiffe-id");
+                throw OptionValues.invalid("--member", node, "--member without --role, --peer and --spiffe-id");
             }
             if (hosts == null) {
-                throw OptionValues.invalid("--host", "", "by which names and addresses the member is reached");
+                throw OptionValues.invalid("--host", "", "the member's host names and addresses with --host");
             }
             return IssueJoinTokenRequest.newBuilder()
                     .setMember(MemberIdentity.newBuilder().setNode(node).addAllHosts(hosts))
@@ -129,34 +132,38 @@ public final class BootstrapCommand {
 
     /** The limits of a token's use, and what must be presented with it. */
     static final class Bounds {
-        @Option(names = "--uses", paramLabel = "N", description = "How often it can be used, 1 to 10000. Default: 1.")
+        @Option(names = "--uses", paramLabel = "N", description =
+                "How many times the token can be used, 1 to 10000. Default: 1.")
         int uses = 1;
 
-        @Option(names = "--ttl", paramLabel = "TIME", description = "1s to 30d. Default: 1h.")
+        @Option(names = "--ttl", paramLabel = "TIME", description =
+                "Lifetime of the join token: 1s to 30d. Default: 1h.")
         @Nullable
         String ttl;
 
         @Option(
                 names = "--certificate-lifetime",
                 paramLabel = "TIME",
-                description = "The longest that a certificate may live, 1m to 90d. Default: 24h, of a member 90d.")
+                description = "Maximum lifetime of a certificate, 1m to 90d. Default: 24h, or 90d for a member.")
         @Nullable
         String lifetime;
 
-        @Option(names = "--batch", paramLabel = "ID", description = "Tokens that can be revoked together.")
+        @Option(names = "--batch", paramLabel = "ID", description =
+                "Batch name; the tokens of a batch can be revoked together.")
         String batch = "";
 
         @Option(
                 names = "--expect",
                 paramLabel = "FACT=VALUE",
-                description = "What the workload must attest of itself, for example host=edge-7. Repeatable.")
+                description = "A fact that the workload must attest, for example host=edge-7. Repeatable.")
         @Nullable
         Map<String, String> facts;
 
         @Option(
                 names = "--expect-key",
                 paramLabel = "SHA256",
-                description = "The key that the workload must prove to have: SHA-256 of its SubjectPublicKeyInfo.")
+                description =
+                        "The key that the workload must prove it holds, as the SHA-256 of its SubjectPublicKeyInfo.")
         @Nullable
         String key;
     }
@@ -164,23 +171,23 @@ public final class BootstrapCommand {
     @Command(
             name = "issue-token",
             description = {
-                "Issues a join token. Its secret is printed here and never again.",
-                "A workload that joins with it gets a certificate; what that may do is bound to its SPIFFE id: see"
-                        + " access bindings grant.",
-                "With --member it is for omnirelay quorum join, once. It makes nobody a member: quorum members add"
-                        + " does."
+                "Issues a join token. Its secret is printed only once.",
+                "A workload exchanges the token for a certificate, which has the permissions bound to its SPIFFE id;"
+                        + " see access bindings grant.",
+                "With --member, the token is for a single use by omnirelay quorum join. It does not add the member; use"
+                        + " quorum members add for that."
             })
     int issueToken(
             @Mixin Purpose purpose,
             @Mixin Bounds bounds,
             @Option(names = "--description", paramLabel = "TEXT") @Nullable String description,
-            @Option(names = "--secret-only", description = "Print the secret and nothing else, for a file or a pipe.")
+            @Option(names = "--secret-only", description = "Print only the secret, for a file or a pipe.")
                     boolean secretOnly,
             @Mixin MutationFlags flags) {
         SecretOnce.check(secretOnly, flags);
         if (bounds.uses < 1) {
             // Unset means 1 in the API, which is not what somebody who types 0 wants.
-            throw OptionValues.invalid("--uses", Integer.toString(bounds.uses), "1 to 10000");
+            throw OptionValues.invalid("--uses", Integer.toString(bounds.uses), "a number from 1 to 10000");
         }
         IssueJoinTokenRequest.Builder request = purpose.request()
                 .setUsesMax(bounds.uses)
@@ -221,12 +228,17 @@ public final class BootstrapCommand {
         }
     }
 
-    @Command(description = {"Lists join tokens in order of id; never a secret.", "What has ended stays for a day."})
+    @Command(description = {
+            "Lists join tokens in order of id, without their secrets.",
+                    "Tokens that are no longer usable stay listed for a day."})
     int tokens(
             @Mixin ListFlags flags,
-            @Option(names = "--role", paramLabel = "ROLE", description = "Exactly this one.") @Nullable String role,
-            @Option(names = "--batch", paramLabel = "ID", description = "Exactly this one.") @Nullable String batch,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id or the SPIFFE id.") @Nullable
+            @Option(names = "--role", paramLabel = "ROLE", description =
+                    "Filter by role (exact match).") @Nullable String role,
+            @Option(names = "--batch", paramLabel = "ID", description =
+                    "Filter by batch (exact match).") @Nullable String batch,
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id or the SPIFFE id.") @Nullable
                     String search) {
         try (Session session = mesh.session()) {
             mesh.list(
@@ -245,7 +257,7 @@ public final class BootstrapCommand {
         return 0;
     }
 
-    @Command(description = "Shows one join token; never its secret.")
+    @Command(description = "Shows one join token, without its secret.")
     int token(@Parameters(paramLabel = "ID", description = ID) String id) {
         return mesh.show(
                 BootstrapServiceGrpc.getGetJoinTokenMethod(),
@@ -256,12 +268,14 @@ public final class BootstrapCommand {
     @Command(
             name = "revoke-token",
             description = {
-                "Revokes a join token, or all of a batch under one revision, at once on every node.",
-                "Certificates made with it stay good; those of a batch are not renewed. See revoke-certificate."
+                "Revokes a join token, or a whole batch in one revision, immediately on every node.",
+                "Certificates issued with it stay valid, but those of a revoked batch cannot be renewed. See"
+                        + " revoke-certificate."
             })
     int revokeToken(
             @Parameters(paramLabel = "ID", arity = "0..1", description = ID) @Nullable String id,
-            @Option(names = "--batch", paramLabel = "ID", description = "All tokens of the batch instead.") @Nullable
+            @Option(names = "--batch", paramLabel = "ID", description =
+                    "Revoke all tokens of this batch instead.") @Nullable
                     String batch,
             @Mixin MutationFlags flags) {
         if (id != null && batch == null) {
@@ -287,16 +301,20 @@ public final class BootstrapCommand {
                 });
     }
 
-    @Command(description = "Lists the certificates that joins have been given, in order of serial number.")
+    @Command(description = "Lists the certificates issued for join tokens, in order of serial number.")
     int certificates(
             @Mixin ListFlags flags,
-            @Option(names = "--spiffe-id", paramLabel = "ID", description = "Exactly this one.") @Nullable
+            @Option(names = "--spiffe-id", paramLabel = "ID", description =
+                    "Filter by SPIFFE id (exact match).") @Nullable
                     String spiffeId,
-            @Option(names = "--token", paramLabel = "ID", description = "Made with this join token.") @Nullable
+            @Option(names = "--token", paramLabel = "ID", description =
+                    "Only certificates issued with this join token.") @Nullable
                     String token,
-            @Option(names = "--batch", paramLabel = "ID", description = "Made with tokens of this batch.") @Nullable
+            @Option(names = "--batch", paramLabel = "ID", description =
+                    "Only certificates issued with tokens of this batch.") @Nullable
                     String batch,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the serial number or SPIFFE id.")
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the serial number or SPIFFE id.")
                     @Nullable
                     String search) {
         try (Session session = mesh.session()) {
@@ -317,8 +335,9 @@ public final class BootstrapCommand {
         return 0;
     }
 
-    @Command(description = "Shows one certificate: who has it, by which token, and what was attested.")
-    int certificate(@Parameters(paramLabel = "SERIAL", description = "Hexadecimal, in lower case.") String serial) {
+    @Command(description = "Shows one certificate: its holder, its join token, and the attested facts.")
+    int certificate(@Parameters(paramLabel = "SERIAL", description =
+            "Serial number, in lower-case hexadecimal.") String serial) {
         return mesh.show(
                 BootstrapServiceGrpc.getGetCertificateMethod(),
                 GetCertificateRequest.newBuilder().setSerial(serial).build(),

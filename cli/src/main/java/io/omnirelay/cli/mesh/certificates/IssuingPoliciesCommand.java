@@ -25,8 +25,9 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "policies",
         description = {
-            "What join tokens and certificates may say. Without a policy only the fixed limits count; with one or more,",
-            "only what one of them covers is issued, and as much of it as the widest of those allows."
+            "Manages issuing policies, which restrict join tokens and certificates. Without a policy, only the built-in"
+                    + " limits apply.",
+            "Otherwise a request must be covered by a policy, and the most permissive covering policy sets its limits."
         },
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
@@ -43,7 +44,9 @@ public final class IssuingPoliciesCommand {
                 names = "--spiffe-id",
                 paramLabel = "ID",
                 split = ",",
-                description = "Whole, or its path; /* at its end for any one segment, /** for all below. Repeatable.")
+                description =
+                        "Allowed SPIFFE id, in full or as a path; a trailing /* matches any one segment, /** everything"
+                                + " below. Repeatable.")
         @Nullable
         List<String> spiffeIds;
 
@@ -59,15 +62,17 @@ public final class IssuingPoliciesCommand {
         @Nullable
         List<String> environments;
 
-        @Option(names = "--ttl-max", paramLabel = "TIME", description = "Of a join token, 1s to 30d.")
+        @Option(names = "--ttl-max", paramLabel = "TIME", description = "Maximum lifetime of a join token, 1s to 30d.")
         @Nullable
         String ttl;
 
-        @Option(names = "--certificate-lifetime-max", paramLabel = "TIME", description = "Of a certificate, 1m to 90d.")
+        @Option(names = "--certificate-lifetime-max", paramLabel = "TIME", description =
+                "Maximum lifetime of a certificate, 1m to 90d.")
         @Nullable
         String lifetime;
 
-        @Option(names = "--uses-max", paramLabel = "N", description = "Of a join token, 1 to 10000.")
+        @Option(names = "--uses-max", paramLabel = "N", description =
+                "Maximum number of uses of a join token, 1 to 10000.")
         @Nullable
         Integer uses;
 
@@ -98,7 +103,8 @@ public final class IssuingPoliciesCommand {
 
     @Command(
             description =
-                    "Makes an issuing policy, or replaces the one of that name. The first one narrows everything.")
+                    "Creates or replaces an issuing policy. Once a policy exists, requests that no policy covers"
+                            + " are refused.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Mixin Fields fields,
@@ -118,7 +124,7 @@ public final class IssuingPoliciesCommand {
         }
         if (fields.uses != null) {
             if (fields.uses < 1) {
-                throw OptionValues.invalid("--uses-max", fields.uses.toString(), "1 to 10000");
+                throw OptionValues.invalid("--uses-max", fields.uses.toString(), "a number from 1 to 10000");
             }
             policy.setTokenUsesMax(fields.uses);
         }
@@ -128,7 +134,7 @@ public final class IssuingPoliciesCommand {
                 flags);
     }
 
-    @Command(description = "Deletes an issuing policy. After the last one only the fixed limits count again.")
+    @Command(description = "Deletes an issuing policy. When none is left, only the built-in limits apply.")
     int delete(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin MutationFlags flags) {
         return bootstrap.mesh.mutate(
                 BootstrapServiceGrpc.getDeleteIssuingPolicyMethod(),

@@ -29,13 +29,15 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "join",
         description = {
-            "Turns a join token into a certificate. The private key is made here and stays here.",
-            "The token is sent to no server but one of the quorum that issued it."
+            "Exchanges a join token for a certificate. The private key is generated locally and never leaves"
+                    + " this machine.",
+            "The token is sent only to servers of the quorum that issued it."
         },
         footer = {
             "",
             "The token is read from --token-file, from the environment variable OMNIRELAY_JOIN_TOKEN, or from --token.",
-            "DIR gets workload.key, workload.pem, ca.pem, workload-ca.pem and client.yaml, all of mode 0600; then:",
+            "Writes workload.key, workload.pem, ca.pem, workload-ca.pem and client.yaml to DIR, with mode 0600."
+                    + " To test them:",
             "  omnirelay mesh whoami --context DIR/client.yaml"
         })
 @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
@@ -47,21 +49,25 @@ public final class JoinCommand implements Callable<Integer> {
     @Mixin
     JoinFlags flags;
 
-    @Option(names = "--out", paramLabel = "DIR", required = true, description = "A new or empty directory.")
+    @Option(names = "--out", paramLabel = "DIR", required = true, description =
+            "Output directory; must be new or empty.")
     Path out;
 
     @Option(
             names = "--spiffe-id",
             paramLabel = "ID",
-            description = "Whole, or its path, for example workload/gateway/gw-1. Default: the one that the token is"
-                    + " for.")
+            description =
+                    "SPIFFE id to request, in full or as a path, for example workload/gateway/gw-1. Default: the"
+                            + " token's SPIFFE id.")
     String spiffeId = "";
 
-    @Option(names = "--lifetime", paramLabel = "TIME", description = "1m or more. Default: as long as it may be.")
+    @Option(names = "--lifetime", paramLabel = "TIME", description =
+            "Lifetime of the certificate, 1m or more. Default: the maximum allowed.")
     @Nullable
     String lifetime;
 
-    @Option(names = "--fact", paramLabel = "NAME=VALUE", description = "What you say of this workload. Repeatable.")
+    @Option(names = "--fact", paramLabel = "NAME=VALUE", description =
+            "A fact to attest about this workload. Repeatable.")
     @Nullable
     Map<String, String> facts;
 
@@ -107,8 +113,8 @@ public final class JoinCommand implements Callable<Integer> {
         if (used) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    out + " holds something already",
-                    "Name an empty or new directory with --out. The token was not used.");
+                    out + " is not empty",
+                    "Specify an empty or new directory with --out. The token was not used.");
         }
     }
 }

@@ -32,10 +32,11 @@ public final class JoinFlags {
             paramLabel = "HOST:PORT",
             split = ",",
             required = true,
-            description = "A node of the quorum and its HTTPS port. Repeatable: they are asked in turn.")
+            description = "A node of the quorum and its HTTPS port. Repeatable; the nodes are tried in turn.")
     List<String> servers;
 
-    @Option(names = "--token-file", paramLabel = "FILE", description = "Holds the token; - for standard input.")
+    @Option(names = "--token-file", paramLabel = "FILE", description =
+            "File that contains the token; - for standard input.")
     @Nullable
     String tokenFile;
 
@@ -82,7 +83,7 @@ public final class JoinFlags {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         "no join token was given",
-                        "Name a file with --token-file (- for standard input), or set " + TOKEN_VARIABLE + ".");
+                        "Specify a file with --token-file (- for standard input), or set " + TOKEN_VARIABLE + ".");
             }
             return given;
         }
@@ -91,7 +92,7 @@ public final class JoinFlags {
                 return Files.readString(Path.of(tokenFile));
             } catch (IOException e) {
                 throw OptionValues.invalid(
-                        "--token-file", tokenFile, "a file that can be read: " + FileTrouble.reason(e));
+                        "--token-file", tokenFile, "a readable file: " + FileTrouble.reason(e));
             }
         }
         String line = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();

@@ -23,14 +23,15 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "renew",
         description = {
-            "Turns the certificate in a directory that join has filled into a new one, with a new key.",
-            "It needs no token: the certificate itself says who asks, so it must still be good. It stays so until it expires."
+            "Renews the certificate in a directory that join created, with a new key.",
+            "No token is needed: the current certificate authenticates the request, so it must still be valid. It stays"
+                    + " valid until it expires."
         },
         footer = {
             "",
-            "workload.key and workload.pem change in one step, and keep their names; the ones before are kept until the",
-            "next time. From a timer: omnirelay mesh bootstrap renew DIR --if-due, at random times a few hours apart.",
-            "Programs in Java do it by themselves: CertificateKeeper."
+            "workload.key and workload.pem are replaced atomically; the previous files are kept until the next",
+            "renewal. From a timer, run omnirelay mesh bootstrap renew DIR --if-due at random times a few hours apart.",
+            "Java programs can renew automatically with CertificateKeeper."
         })
 @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
@@ -41,17 +42,20 @@ public final class RenewCommand implements Callable<Integer> {
     @ParentCommand
     BootstrapCommand bootstrap;
 
-    @Parameters(paramLabel = "DIR", description = "As join has made it with --out.")
+    @Parameters(paramLabel = "DIR", description = "The directory that join --out created.")
     Path directory;
 
     @Option(
             names = "--lifetime",
             paramLabel = "TIME",
-            description = "1m or more, at most what the join token allowed. Default: as of the one that is renewed.")
+            description =
+                    "Lifetime of the new certificate, from 1m up to the join token's limit. Default: same as the"
+                            + " current certificate.")
     @Nullable
     String lifetime;
 
-    @Option(names = "--if-due", description = "Only if 60%% of its life is over; otherwise do nothing, successfully.")
+    @Option(names = "--if-due", description =
+            "Renew only if 60%% of the lifetime has passed; otherwise do nothing and exit with 0.")
     boolean ifDue;
 
     @Override

@@ -19,29 +19,33 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "revoke-certificate",
         description = {
-            "Ends certificates at once on every node: one, all of a SPIFFE id, or all of a batch of join tokens.",
-            "Calls with them are refused from then on, and open watches end. It cannot be taken back."
+            "Revokes certificates immediately on every node: by serial number, SPIFFE id, or batch of join tokens.",
+            "Later calls with them are refused, and open watches are closed. This cannot be undone."
         },
         footer = {
             "",
-            "A workload that shall have another certificate joins with a join token for exactly its SPIFFE id.",
-            "With --batch the batch's join tokens are revoked, too, and it takes no more.",
-            "Certificates that the registry has not issued are not known to it: revoke the bindings of their SPIFFE id."
+            "To get a new certificate, the workload must join with a token for exactly its SPIFFE id.",
+            "With --batch, the batch's join tokens are also revoked, and no more can be issued in it.",
+            "The registry cannot revoke certificates that it did not issue; revoke the bindings of their"
+                    + " SPIFFE id instead."
         })
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class RevokeCertificateCommand implements Callable<Integer> {
     @ParentCommand
     BootstrapCommand bootstrap;
 
-    @Parameters(paramLabel = "SERIAL", arity = "0..1", description = "Hexadecimal, as certificates shows it.")
+    @Parameters(paramLabel = "SERIAL", arity = "0..1", description =
+            "Serial number in hexadecimal, as listed by the certificates command.")
     @Nullable
     String serial;
 
-    @Option(names = "--spiffe-id", paramLabel = "ID", description = "All that it has now; whole, or its path.")
+    @Option(names = "--spiffe-id", paramLabel = "ID", description =
+            "Revoke all current certificates of this SPIFFE id, in full or as a path.")
     @Nullable
     String spiffeId;
 
-    @Option(names = "--batch", paramLabel = "ID", description = "All that were made with tokens of this batch.")
+    @Option(names = "--batch", paramLabel = "ID", description =
+            "Revoke all certificates issued with tokens of this batch.")
     @Nullable
     String batch;
 
@@ -76,7 +80,8 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
             named++;
         }
         if (named != 1) {
-            throw OptionValues.invalid("SERIAL", Texts.of(serial), "one of a serial number, --spiffe-id and --batch");
+            throw OptionValues.invalid("SERIAL", Texts.of(serial),
+                    "exactly one of a serial number, --spiffe-id and --batch");
         }
         return request.build();
     }

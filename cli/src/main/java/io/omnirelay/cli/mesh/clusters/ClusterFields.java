@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 
 /** A cluster's fields as options. Fields that are not given stay unchanged. */
 final class ClusterFields {
-    @Option(names = "--file", paramLabel = "FILE", description = "The fields from YAML or JSON; - for standard input.")
+    @Option(names = "--file", paramLabel = "FILE", description =
+            "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
@@ -26,15 +27,16 @@ final class ClusterFields {
     @Option(
             names = "--state",
             paramLabel = "STATE",
-            description = "When created: active or passive. Later: passive, draining, maintenance.")
+            description = "State: active or passive on create; passive, draining or maintenance on update.")
     @Nullable
     String state;
 
-    @Option(names = "--priority", paramLabel = "N", description = "0–1000; the higher is preferred.")
+    @Option(names = "--priority", paramLabel = "N", description = "Priority, 0–1000; higher is preferred.")
     @Nullable
     Integer priority;
 
-    @Option(names = "--owner", paramLabel = "OWNER", split = ",", description = "Who answers for it. Repeatable.")
+    @Option(names = "--owner", paramLabel = "OWNER", split = ",", description =
+            "An owner responsible for the cluster. Repeatable.")
     @Nullable
     List<String> owners;
 
@@ -42,18 +44,19 @@ final class ClusterFields {
             names = "--dependency",
             paramLabel = "ID",
             split = ",",
-            description = "A cluster that it needs. Repeatable.")
+            description = "A cluster that this one depends on. Repeatable.")
     @Nullable
     List<String> dependencies;
 
     @Option(
             names = "--replication-endpoint",
             paramLabel = "TRANSPORT=HOST:PORT",
-            description = "For example grpc=10.0.0.7:443. Repeatable.")
+            description = "Replication endpoint, for example grpc=10.0.0.7:443. Repeatable.")
     @Nullable
     Map<String, String> endpoints;
 
-    @Option(names = "--ready", paramLabel = "true|false", arity = "1", description = "Whether it could take over now.")
+    @Option(names = "--ready", paramLabel = "true|false", arity = "1", description =
+            "Whether the cluster is ready to take over.")
     @Nullable
     Boolean ready;
 

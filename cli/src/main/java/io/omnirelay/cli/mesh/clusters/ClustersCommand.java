@@ -35,7 +35,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh clusters}. */
 @Command(
         name = "clusters",
-        description = "The clusters of the mesh.",
+        description = "Manages the clusters of the mesh.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -47,13 +47,13 @@ public final class ClustersCommand {
 
     /** Options of promote and demote. */
     static final class FailoverFlags {
-        @Option(names = "--emergency", description = "Not planned: recorded as an emergency.")
+        @Option(names = "--emergency", description = "Record the change as an unplanned emergency.")
         boolean emergency;
 
         @Option(
                 names = "--expected-epoch",
                 paramLabel = "N",
-                description = "Refuse unless this is the mesh's failover epoch.")
+                description = "Fail unless this is the mesh's current failover epoch.")
         long expectedEpoch;
 
         ChangeKind kind() {
@@ -69,18 +69,19 @@ public final class ClustersCommand {
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
-                            description = "By labels: key=value, key!=value, key, !key, joined by commas.")
+                            description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
                     @Nullable
                     String selector,
             @Option(
                             names = "--state",
                             paramLabel = "STATE",
                             split = ",",
-                            description = "active, passive, draining, maintenance.")
+                            description = "Filter by state: active, passive, draining, maintenance.")
                     @Nullable
                     List<String> states,
             @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search) {
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id.") @Nullable String search) {
         ListClustersRequest request = ListClustersRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
                 .setOrderBy(sort.by)
@@ -103,7 +104,7 @@ public final class ClustersCommand {
                 GetClusterResponse::getCluster);
     }
 
-    @Command(description = "Creates a cluster. Needs --ticket.")
+    @Command(description = "Creates a cluster. Requires --ticket.")
     int create(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Mixin ClusterFields fields,
@@ -116,7 +117,7 @@ public final class ClustersCommand {
                 flags);
     }
 
-    @Command(description = "Changes the named fields of a cluster. Needs --ticket.")
+    @Command(description = "Updates the specified fields of a cluster. Requires --ticket.")
     int update(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Mixin ClusterFields fields,
@@ -132,24 +133,27 @@ public final class ClustersCommand {
     }
 
     @Command(
-            description = "Makes a passive cluster active, or a region the primary. Needs --reason and --ticket.",
+            description = "Makes a passive cluster active, or a region the primary. Requires --reason and --ticket.",
             footer = {
                 "",
-                "For a region this is a failover; --dry-run shows its checks. Typed again, it waits for the one that runs."
+                "For a region this is a failover; --dry-run shows its checks. If that failover is already in progress,"
+                        + " the command waits for it."
             },
             exitCodeListHeading = "%nExit codes of a failover:%n",
             exitCodeList = {
-                "0:The region is the primary; of a dry run: it would be.",
-                "6:Refused or aborted.",
-                "9:No answer, and nothing has begun.",
-                "10:The end is not known yet."
+                "0:The region is the primary; for a dry run, it can be promoted.",
+                "6:The failover was refused or aborted.",
+                "9:No answer; the failover has not started.",
+                "10:The outcome is not known yet."
             })
     int promote(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Mixin FailoverFlags failover,
             @Option(
                             names = "--force",
-                            description = "Promote a region without the primary: what that has not replicated is lost.")
+                            description =
+                                    "Promote a region without contacting the primary. Changes that were not"
+                                            + " replicated are lost.")
                     boolean force,
             @Mixin Promotion.PauseFlag pause,
             @Mixin MutationFlags flags) {
@@ -163,14 +167,14 @@ public final class ClustersCommand {
             if (request.hasPauseMax() && !planned) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
-                        "--pause-max is for the planned failover to a region",
-                        "Leave it out.");
+                        "--pause-max applies only to a planned failover to a region",
+                        "Remove the option.");
             }
             if (planned && failover.emergency) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         "--emergency: " + id + " is a region",
-                        "Leave it out for a failover that loses nothing; if the primary is gone, give --force.");
+                        "Remove the option for a failover without data loss; if the primary is down, use --force.");
             }
             if (planned || force) {
                 Promotion promotion = new Promotion(mesh, sessions, flags);
@@ -192,10 +196,11 @@ public final class ClustersCommand {
 
     @Command(
             description =
-                    "Makes the former primary region the primary again, by a planned failover. Needs --reason and --ticket.",
+                    "Fails back to the former primary region with a planned failover. Requires --reason and --ticket.",
             footer = {
                 "",
-                "Each failback goes back one failover, also a failback. In scripts, name the region: promote REGION."
+                "A failback reverses the last failover, even if that was a failback. In scripts, use promote"
+                        + " REGION instead."
             })
     int failback(@Mixin Promotion.PauseFlag pause, @Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
@@ -205,7 +210,7 @@ public final class ClustersCommand {
         }
     }
 
-    @Command(description = "Makes an active cluster passive. Needs --reason and --ticket.")
+    @Command(description = "Makes an active cluster passive. Requires --reason and --ticket.")
     int demote(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Mixin FailoverFlags failover,
@@ -222,7 +227,7 @@ public final class ClustersCommand {
                 id);
     }
 
-    @Command(description = "Deletes a cluster that nothing needs. Needs --ticket.")
+    @Command(description = "Deletes a cluster that nothing depends on. Requires --ticket.")
     int delete(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 ClusterServiceGrpc.getDeleteClusterMethod(),

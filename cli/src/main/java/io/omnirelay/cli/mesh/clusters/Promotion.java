@@ -28,16 +28,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A failover as an operator begins it: preflight, confirmation, the request, and its end. */
+/** Runs a failover for an operator: preflight checks, confirmation, the request, and waiting for the outcome. */
 record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags) {
 
-    /** The option of planned ones. */
+    /** The option of planned failovers. */
     static final class PauseFlag {
         @Option(
                 names = "--pause-max",
                 paramLabel = "TIME",
                 description =
-                        "How long writes may wait for the region to catch up, before the failover is aborted: 1s to 5m. Default: 5s.")
+                        "How long writes may pause while the region catches up, before the failover is aborted: 1s to"
+                                + " 5m. Default: 5s.")
         @Nullable
         String pauseMax;
 
@@ -51,7 +52,7 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
         return RegistryException.of(
                 ErrorCode.NO_QUORUM,
                 "no answer: " + cause.detail().getMessage(),
-                "A planned failover needs the primary. If it is gone, see what may be lost: --force --dry-run.",
+                "A planned failover needs the primary. If it is down, use --force --dry-run to see what may be lost.",
                 cause);
     }
 
@@ -60,13 +61,13 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
         RegionState own = state(primary);
         Failover last = own.getReplication().getFailover();
         if (Regions.runs(last) && last.getTo().equals(request.getRegion()) && !flags.changesNothing()) {
-            mesh.text().println("The failover to " + last.getTo() + " runs already.");
+            mesh.text().println("The failover to " + last.getTo() + " is already in progress.");
             return done(failover(primary, request).attach(own.getReplication()));
         }
         return isPrimary(own, request) ? already(own) : run(primary, request);
     }
 
-    /** Asks no region but the target, if that can be found without. */
+    /** Calls only the target region, if its address can be found without the others. */
     int forced(PromoteRegionRequest request) {
         Session target = sessions.of(request.getRegion());
         // A status waits for the dead region, so it is asked for only if there seems to be nothing to do.
@@ -82,7 +83,7 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
         return run(target, request);
     }
 
-    /** The primary before the present one; or the target of the failover that runs, so that a repeated command attaches. */
+    /** The previous primary; or the target of the failover in progress, so that a repeated command attaches to it. */
     String formerPrimary() {
         Replication replication = state(sessions.primary()).getReplication();
         if (Regions.runs(replication.getFailover())) {
@@ -96,7 +97,7 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
                 .orElseThrow(() -> RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
                         primary + " has always been the primary",
-                        "Name another: omnirelay mesh clusters promote REGION"));
+                        "To promote another region: omnirelay mesh clusters promote REGION"));
     }
 
     private static RegionState state(Session primary) {
@@ -165,18 +166,20 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
             checks.add(PreflightCheck.newBuilder()
                     .setName(name)
                     .setPassed(one.getMet())
-                    .setFound("policy " + one.getPolicy() + " asks for " + one.getDetail())
+                    .setFound("policy " + one.getPolicy() + " requires " + one.getDetail())
                     .setHint(
                             one.getKind() == PolicyRequirement.Kind.APPROVAL
-                                    ? "Ask with --request-approval; once it is given, name it with --approval."
-                                    : "Give it with --" + name + ".")
+                                    ?
+                                            "Request approval with --request-approval; once it is granted, pass it"
+                                                    + " with --approval."
+                                    : "Specify it with --" + name + ".")
                     .build());
         }
         if (asked.stream().noneMatch(one -> one.getKind() == PolicyRequirement.Kind.APPROVAL)) {
             checks.add(PreflightCheck.newBuilder()
                     .setName("approval")
                     .setPassed(true)
-                    .setFound("no policy asks for one")
+                    .setFound("no policy requires one")
                     .build());
         }
         return checks;
@@ -197,7 +200,7 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
     private int done(ReplicationMutationResponse response) {
         Failover failover = response.getReplication().getFailover();
         sessions.promoted(failover.getTo());
-        // Start and end are by the clocks of two regions.
+        // The start and end times come from the clocks of two different regions.
         long pauseMs =
                 Math.max(0, Timestamps.toMillis(failover.getEndedAt()) - Timestamps.toMillis(failover.getStartedAt()));
         return ReplicationCommand.shown(

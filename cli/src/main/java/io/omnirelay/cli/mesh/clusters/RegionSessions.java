@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One command's sessions with several regions, all by the credential of its context. Not thread-safe. */
 final class RegionSessions implements AutoCloseable {
-    /** For a region that may be dead, if there is another way. */
+    /** The time limit for a region that may be down, if there is an alternative. */
     private static final Duration GLANCE = Duration.ofSeconds(3);
 
     private final MeshCommand mesh;
@@ -42,7 +42,7 @@ final class RegionSessions implements AutoCloseable {
         this.home = mesh.sessionOfOneRegion();
     }
 
-    /** With the quorum that the context names. */
+    /** A session with the quorum that the context names. */
     Session home() {
         return home;
     }
@@ -93,14 +93,14 @@ final class RegionSessions implements AutoCloseable {
         }
     }
 
-    /** With the primary; with {@link #home} if nothing is replicated. */
+    /** A session with the primary; {@link #home} if nothing is replicated. */
     Session primary() {
         ListRegionsResponse known = listing(home.settings().deadline());
         String primary = known.getPrimary().getRegion();
         return primary.isEmpty() || primary.equals(known.getRegion()) ? home : of(primary);
     }
 
-    /** With that region. One on this machine is found without asking anybody. */
+    /** A session with that region. A region on this machine is found without a call. */
     Session of(String name) {
         Optional<Path> sibling = sibling(name);
         if (sibling.isPresent()) {
@@ -118,7 +118,7 @@ final class RegionSessions implements AutoCloseable {
                 .orElseThrow(() -> RegistryException.of(
                         ErrorCode.NOT_FOUND,
                         "no region " + name,
-                        "One of "
+                        "Known regions: "
                                 + known.getRegionsList().stream()
                                         .map(Region::getName)
                                         .collect(Collectors.joining(", ")) + "."));
@@ -137,9 +137,9 @@ final class RegionSessions implements AutoCloseable {
             }
             throw RegistryException.of(
                     ErrorCode.NO_QUORUM,
-                    "the quorum of " + meant.clientYaml() + " does not say where " + name + " is: "
+                    "the quorum of " + meant.clientYaml() + " does not report the address of " + name + ": "
                             + e.detail().getMessage(),
-                    "Name the client.yaml of " + name + " with --context.",
+                    "Specify the client.yaml of " + name + " with --context.",
                     e);
         }
     }
@@ -156,14 +156,17 @@ final class RegionSessions implements AutoCloseable {
                 .filter(Files::exists);
     }
 
-    /** Lets later commands on this machine's regions go to the new primary. A failure is only noted: it is promoted. */
+    /**
+     * Points later commands on this machine's regions at the new primary. A failure is only noted, because the
+     * promotion has succeeded.
+     */
     void promoted(String name) {
         try {
             if (sibling(name).isPresent()) {
                 local.orElseThrow().pointAt(name);
             }
         } catch (IOException e) {
-            mesh.streams().err().println("note: " + FileTrouble.of(e) + ". Name " + name + " with --context.");
+            mesh.streams().err().println("note: " + FileTrouble.of(e) + ". Specify " + name + " with --context.");
         }
     }
 

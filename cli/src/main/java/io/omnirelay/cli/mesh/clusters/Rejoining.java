@@ -31,11 +31,12 @@ final class Rejoining {
     @Option(
             names = "--out",
             paramLabel = "FILE",
-            description = "A new file for the lost changes. Default: lost-REGION-TIME.yaml.")
+            description = "New file in which to save the lost changes. Default: lost-REGION-TIME.yaml.")
     @Nullable
     Path out;
 
-    @Option(names = "--incomplete", description = "Also if the region's history no longer holds all lost changes.")
+    @Option(names = "--incomplete", description =
+            "Rejoin even if the region's history no longer contains all lost changes.")
     boolean incomplete;
 
     /** @param session with the region that rejoins */
@@ -56,7 +57,7 @@ final class Rejoining {
         ReplicationMutationResponse response = ReplicationMutationResponse.newBuilder()
                 .setReplication(own.getReplication())
                 .build();
-        // One that copies already has rejoined: beginning again would only lose its progress.
+        // A region that is already copying has rejoined: starting again would only lose its progress.
         if (own.getRole() != RegionRole.REGION_ROLE_BACKFILLING) {
             session.call(
                     method, request, flags.options().toBuilder().setDryRun(true).build());
@@ -83,7 +84,8 @@ final class Rejoining {
                     ErrorCode.PRECONDITION_FAILED,
                     "the history of " + own.getRegion() + " holds only " + listed + " of " + own.getLostRecords()
                             + " lost changes",
-                    "Nothing was dropped. Keep its records (omnirelay mesh export, with its context), then repeat this with --incomplete.");
+                    "Nothing was dropped. Export the region's records (omnirelay mesh export, with its context), then"
+                            + " repeat this command with --incomplete.");
         }
     }
 }

@@ -42,8 +42,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh replication}. */
 @Command(
         name = "replication",
-        description = "Regions: quorums that hold the same records, and can take over from each other.",
-        footer = {"", "A failover is: omnirelay mesh clusters promote REGION"},
+        description = "Manages regions: quorums that replicate the same records and can fail over to each other.",
+        footer = {"", "To fail over: omnirelay mesh clusters promote REGION"},
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -64,14 +64,15 @@ public final class ReplicationCommand {
                             paramLabel = "KIND",
                             split = ",",
                             description =
-                                    "Replicate only these: peer, shard, config, leadership, binding, action_policy, issuing_policy.")
+                                    "Replicate only these kinds: peer, shard, config, leadership, binding,"
+                                            + " action_policy, issuing_policy.")
                     @Nullable
                     List<String> kinds,
             @Option(
                             names = "--namespace",
                             paramLabel = "NAMESPACE",
                             split = ",",
-                            description = "Of shards, replicate only these.")
+                            description = "Replicate shards only in these namespaces.")
                     @Nullable
                     List<String> namespaces,
             @Mixin MutationFlags flags) {
@@ -91,11 +92,11 @@ public final class ReplicationCommand {
     }
 
     @Command(
-            description = "Lets another quorum follow the primary, and waits until it does.",
+            description = "Adds another quorum as a follower region, and waits until it follows the primary.",
             footer = {
                 "",
-                "Repeat it to finish it after an interruption, or when the region's addresses have changed."
-                        + " It fails if the two do not reach each other for 5s, or for --timeout."
+                "Repeat the command to finish after an interruption, or when the region's addresses have changed. It"
+                        + " fails if the two quorums cannot reach each other for 5s, or for --timeout."
             })
     int add(
             @Parameters(paramLabel = "REGION", description = REGION) String region,
@@ -104,9 +105,11 @@ public final class ReplicationCommand {
                             paramLabel = "FILE|DIR",
                             required = true,
                             description =
-                                    "An administrator's client.yaml of that quorum. The others will reach it at these addresses.")
+                                    "An administrator's client.yaml for that quorum. Other regions will reach it at the"
+                                            + " addresses in this file.")
                     Path context,
-            @Option(names = "--replace", description = "Also if it holds records: the primary's replace them.")
+            @Option(names = "--replace", description =
+                    "Add the quorum even if it has records; they are replaced by the primary's.")
                     boolean replace,
             @Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh);
@@ -131,12 +134,15 @@ public final class ReplicationCommand {
                 ReplicationServiceGrpc.getRemoveRegionMethod(),
                 RemoveRegionRequest.newBuilder().setRegion(region).build(),
                 flags,
-                region + " gets no more changes. To use it alone:\nomnirelay mesh replication leave --context FILE");
+                region
+                        + " no longer receives changes. To use it as a standalone quorum:\nomnirelay mesh replication"
+                        + " leave --context FILE");
     }
 
     @Command(
             description =
-                    "Makes this quorum one of its own again: it keeps its records, and takes all writes. The primary leaves last.")
+                    "Makes this quorum standalone again: it keeps its records and accepts all writes. The primary"
+                            + " must leave last.")
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             Session home = sessions.home();
@@ -154,39 +160,39 @@ public final class ReplicationCommand {
         }
     }
 
-    @Command(description = "Makes the primary refuse the writes of clients. Reads and leases go on.")
+    @Command(description = "Makes the primary refuse client writes. Reads and leases keep working.")
     int fence(@Mixin MutationFlags flags) {
         flags.confirm("fence", "mesh", mesh.streams());
         return atPrimary(
                 ReplicationServiceGrpc.getFenceWritesMethod(),
                 FenceWritesRequest.getDefaultInstance(),
                 flags,
-                "Writes are refused until: omnirelay mesh replication unfence");
+                "Writes are refused until you run: omnirelay mesh replication unfence");
     }
 
-    @Command(description = "Lets the primary take writes again.")
+    @Command(description = "Makes the primary accept writes again.")
     int unfence(@Mixin MutationFlags flags) {
         return atPrimary(
                 ReplicationServiceGrpc.getUnfenceWritesMethod(),
                 UnfenceWritesRequest.getDefaultInstance(),
                 flags,
-                "The primary takes writes.");
+                "The primary accepts writes.");
     }
 
     @Command(
-            description = "Shows each region's role, and how far it is behind.",
+            description = "Shows each region's role and replication lag.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
                 "0:All regions answer, and follow the primary.",
                 "1:There are warnings.",
                 "6:This quorum takes part in no replication.",
-                "9:It does not answer."
+                "9:This quorum does not answer."
             })
     @IgnoredOptions("--consistency")
     int status(
             @Option(
                             names = {"-w", "--watch"},
-                            description = "Ask every second, until Ctrl-C; with --json a line per change.")
+                            description = "Poll every second, until Ctrl-C; with --json, print one line per change.")
                     boolean watch)
             throws InterruptedException {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
@@ -210,9 +216,10 @@ public final class ReplicationCommand {
     }
 
     @Command(
-            description = "Compares this region's records with each other region's, and names what differs.",
+            description = "Compares this region's records with each other region's, and lists the differences.",
             exitCodeListHeading = "%nExit codes:%n",
-            exitCodeList = {"0:All are equal.", "1:Records differ.", "9:A region could not be compared."})
+            exitCodeList = {
+                    "0:All regions have the same records.", "1:Records differ.", "9:A region could not be compared."})
     @IgnoredOptions("--consistency")
     int verify() {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
@@ -229,12 +236,13 @@ public final class ReplicationCommand {
 
     @Command(
             description =
-                    "Lists the changes that a forced failover has left behind in a region; as JSON or YAML with the records.")
+                    "Lists a region's changes that were lost in a forced failover. JSON and YAML output include"
+                            + " the records.")
     int lost(
             @Parameters(
                             paramLabel = "REGION",
                             arity = "0..1",
-                            description = "Default: the one that is invalidated, or else this one.")
+                            description = "The region. Default: the invalidated region, otherwise this one.")
                     @Nullable
                     String region) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
@@ -265,15 +273,15 @@ public final class ReplicationCommand {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     String.join(" and ", candidates) + " may hold lost changes",
-                    "Name one of them.");
+                    "Specify one of them.");
         }
         return sessions.of(candidates.getFirst());
     }
 
     @Command(
             description =
-                    "Lets a region follow again after a forced failover. First saves what it alone has to a file.",
-            footer = {"", "A follower copies all records anew: that mends what verify has found."})
+                    "Makes a region a follower again after a forced failover. First saves its lost changes to a file.",
+            footer = {"", "On a follower, copies all records again, which repairs the differences that verify found."})
     int rejoin(
             @Parameters(paramLabel = "REGION", description = REGION) String region,
             @Mixin Rejoining rejoining,

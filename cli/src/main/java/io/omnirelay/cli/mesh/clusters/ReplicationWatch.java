@@ -16,7 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** {@code replication status --watch}: asks every second, and outlasts a region that does not answer. */
+/** {@code replication status --watch}: polls every second, and keeps polling if a region does not answer. */
 final class ReplicationWatch {
     private ReplicationWatch() {}
 
@@ -31,7 +31,7 @@ final class ReplicationWatch {
                     String now = text(ReplicationCommand.replicated(session), format, streams);
                     if (screen != null) {
                         var unused = screen.looksResized();
-                        screen.draw((now + "Ctrl-C ends.").lines().toList());
+                        screen.draw((now + "Press Ctrl-C to exit.").lines().toList());
                     } else if (!now.equals(shown)) {
                         streams.out().print(now);
                     }

@@ -36,7 +36,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh config}. */
 @Command(
         name = "config",
-        description = "Named JSON documents.",
+        description = "Manages config documents: named JSON documents.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -51,11 +51,12 @@ public final class ConfigCommand {
             @Mixin ListFlags flags,
             @Mixin SortFlag sort,
             @Mixin WatchFlag watch,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name.") @Nullable String search,
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the name.") @Nullable String search,
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
-                            description = "By labels: key=value, key!=value, key, !key, joined by commas.")
+                            description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
                     @Nullable
                     String selector) {
         ListConfigRequest request = ListConfigRequest.newBuilder()
@@ -78,15 +79,17 @@ public final class ConfigCommand {
                 GetConfigResponse::getConfig);
     }
 
-    @Command(description = "Merges a JSON merge patch (RFC 7396) into a document; makes it if it does not exist.")
+    @Command(description =
+            "Applies a JSON merge patch (RFC 7396) to a document; creates the document if it does not exist.")
     int patch(
             @Parameters(paramLabel = "NAME", defaultValue = "mesh", description = NAME) String name,
-            @Option(names = "--patch", paramLabel = "JSON", description = "The patch: null removes a member.") @Nullable
+            @Option(names = "--patch", paramLabel = "JSON", description =
+                    "The patch as text; null removes a field.") @Nullable
                     String patch,
             @Option(
                             names = "--file",
                             paramLabel = "FILE",
-                            description = "The patch in YAML or JSON; - for standard input.")
+                            description = "Read the patch from a YAML or JSON file; - for standard input.")
                     @Nullable
                     String file,
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label to set. Repeatable.") @Nullable
@@ -123,21 +126,23 @@ public final class ConfigCommand {
     @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
     @Command(
             description = {
-                "Holds a server's configuration, or the defaults, against the transport policy; needs no quorum.",
+                "Validates a server configuration, or the defaults, against the transport policy; needs no quorum.",
                 "Prints the findings for every endpoint with hints, a summary and the downgrade ratio."
             },
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:A server would start with it.", "1:It would not: there are violations."})
+            exitCodeList = {"0:A server would start with this configuration.",
+                    "1:A server would not start: there are violations."})
     int validate(
             @Option(names = "--config", paramLabel = "FILE", description = "The server's YAML file.") @Nullable
                     String config,
             @Option(
                             names = "--set",
                             paramLabel = "KEY=VALUE",
-                            description = "A setting, stronger than the file's; may be repeated.")
+                            description = "Override a setting from the file. Repeatable.")
                     @Nullable
                     List<String> sets,
-            @Option(names = "--format", paramLabel = "FORMAT", description = "text (default) or json.") @Nullable
+            @Option(names = "--format", paramLabel = "FORMAT", description =
+                    "Output format: text (default) or json.") @Nullable
                     String format) {
         if (format != null && !format.equals("text") && !format.equals("json")) {
             throw OptionValues.invalid("--format", format, "text or json");

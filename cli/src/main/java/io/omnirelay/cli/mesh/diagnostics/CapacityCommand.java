@@ -9,7 +9,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code omnirelay mesh capacity}. */
-@Command(name = "capacity", description = "What a node holds and does, and how much it may.")
+@Command(name = "capacity", description = "Shows a node's usage, load and limits.")
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
 public final class CapacityCommand implements Callable<Integer> {

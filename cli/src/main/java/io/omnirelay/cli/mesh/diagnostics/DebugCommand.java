@@ -21,7 +21,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh debug}. */
 @Command(
         name = "debug",
-        description = "What operators look at when something is odd.",
+        description = "Shows diagnostics for troubleshooting.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -48,16 +48,18 @@ public final class DebugCommand {
     @Command(
             name = "downgrade-events",
             description = {
-                "Lists the last calls of a node (--node, else any) that came by less than the best transport.",
-                "One event stands for all calls of its kind within 10 s."
+                "Lists recent calls to a node (--node, or any) that used a transport other than the preferred one.",
+                "One event represents all calls of the same kind within 10 s."
             })
     int downgradeEvents(
             @Option(names = "--after", paramLabel = "ID", description = "Only events after this one.") long after,
-            @Option(names = "--limit", paramLabel = "N", description = "At most so many; 100 if not given.") int limit,
+            @Option(names = "--limit", paramLabel = "N", description =
+                    "Maximum number of events. Default: 100.") int limit,
             @Option(
                             names = "--watch",
-                            description = "Go on until interrupted; with --json one object a line. Name the --node:"
-                                    + " each node has events of its own.")
+                            description =
+                                    "Keep printing events until interrupted; with --json, one object per line. Specify"
+                                            + " --node, because each node has its own events.")
                     boolean watch) {
         try (Session session = mesh.session()) {
             ListDowngradeEventsResponse page = page(session, after, limit);

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh transport}. */
 @Command(
         name = "transport",
-        description = "How calls reach the nodes.",
+        description = "Shows which transports clients use to reach the nodes.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -40,7 +40,9 @@ public final class TransportCommand {
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description = "Shows what a node (--node, else any) negotiated since it started, and its policy.")
+    @Command(description =
+            "Shows the transports that a node (--node, or any) has negotiated since it started, and its"
+                    + " transport policy.")
     int stats() {
         try (Session session = mesh.session()) {
             GetTransportStatsResponse stats = session.call(

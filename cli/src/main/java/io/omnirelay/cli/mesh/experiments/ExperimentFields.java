@@ -14,27 +14,29 @@ final class ExperimentFields {
             names = "--target",
             paramLabel = "NODE",
             split = ",",
-            description = "A member, leader or follower. Default: follower; for transfer, leader.")
+            description = "Target: a member's id, leader or follower. Default: follower, or leader for transfer.")
     @Nullable
     List<String> targets;
 
-    @Option(names = "--for", paramLabel = "TIME", description = "1s to 15m. Default: ${DEFAULT-VALUE}.")
+    @Option(names = "--for", paramLabel = "TIME", description =
+            "Duration of the fault: 1s to 15m. Default: ${DEFAULT-VALUE}.")
     String duration = "30s";
 
-    @Option(names = "--delay", paramLabel = "TIME", description = "Of latency: 1ms to 10s.")
+    @Option(names = "--delay", paramLabel = "TIME", description = "For latency: the added delay, 1ms to 10s.")
     @Nullable
     String delay;
 
-    @Option(names = "--percent", paramLabel = "N", description = "Of loss: 1 to 100.")
+    @Option(names = "--percent", paramLabel = "N", description = "For loss: the percentage to drop, 1 to 100.")
     int percent;
 
-    @Option(names = "--refuse", paramLabel = "TRANSPORT", description = "Of transport: http3, http2 or grpc.")
+    @Option(names = "--refuse", paramLabel = "TRANSPORT", description =
+            "For transport: the transport to refuse (http3, http2 or grpc).")
     String transport = "";
 
     @Option(
             names = "--tolerance",
             paramLabel = "TIME",
-            description = "How long the other members may be unwell. Default: 5s.")
+            description = "How long the other members may be unhealthy. Default: 5s.")
     @Nullable
     String tolerance;
 

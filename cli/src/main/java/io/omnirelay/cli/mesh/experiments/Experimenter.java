@@ -80,14 +80,14 @@ public record Experimenter(MeshKitClient client) {
             if (now.getNumber() != started.getNumber() || System.nanoTime() - end > 0) {
                 throw RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        "the fault of experiment " + started.getNumber() + " is over, but its outcome was not seen",
+                        "the fault of experiment " + started.getNumber() + " is over, but its outcome is unknown",
                         "See omnirelay quorum status, and omnirelay mesh audit list --kind experiment.");
             }
         }
         return now;
     }
 
-    /** Only that one, and only if it still runs. */
+    /** Stops only that experiment, and only if it is still running. */
     public void stop(Experiment started) {
         client.call(
                 ExperimentServiceGrpc.getStopExperimentMethod(),

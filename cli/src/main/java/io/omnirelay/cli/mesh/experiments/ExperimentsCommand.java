@@ -26,7 +26,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh experiments}. */
 @Command(
         name = "experiments",
-        description = "Hurts a minority of the quorum for a bounded time.",
+        description = "Injects faults into a minority of the quorum for a limited time.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -37,15 +37,16 @@ public final class ExperimentsCommand {
     MeshCommand mesh;
 
     @Command(
-            description = "Starts one, and waits for its end; exit code 6 unless it completes.",
-            footer = {"", "Needs chaos.enabled on all members, and --reason. Ctrl-C stops it."})
+            description = "Starts an experiment and waits for it to finish; exits with 6 unless it completes.",
+            footer = {"", "Requires chaos.enabled on all members, and --reason. Ctrl-C stops the experiment."})
     int start(
             @Parameters(
                             paramLabel = "FAULT",
-                            description = "latency, loss, restart, transfer, certificate or transport.")
+                            description =
+                                    "Fault to inject: latency, loss, restart, transfer, certificate or transport.")
                     String fault,
             @Mixin ExperimentFields fields,
-            @Option(names = "--no-wait", description = "Return when it has started.") boolean noWait,
+            @Option(names = "--no-wait", description = "Return as soon as the experiment has started.") boolean noWait,
             @Mixin MutationFlags flags)
             throws InterruptedException {
         try (Session session = mesh.sessionOfOneRegion()) {
@@ -80,7 +81,7 @@ public final class ExperimentsCommand {
         return completed ? 0 : ErrorCode.PRECONDITION_FAILED.exitCode();
     }
 
-    @Command(description = "Ends the running experiment.")
+    @Command(description = "Stops the running experiment.")
     int stop(@Mixin MutationFlags flags) {
         return mesh.mutate(
                 ExperimentServiceGrpc.getStopExperimentMethod(), StopExperimentRequest.getDefaultInstance(), flags);

@@ -36,7 +36,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh leaders}. */
 @Command(
         name = "leaders",
-        description = "Who leads which scope of the mesh.",
+        description = "Manages leader elections among your own processes.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -46,7 +46,7 @@ public final class LeadersCommand {
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description = "Lists scopes in order.")
+    @Command(description = "Lists leadership scopes in order of name.")
     int list(
             @Mixin ListFlags flags,
             @Mixin SortFlag sort,
@@ -54,13 +54,17 @@ public final class LeadersCommand {
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
-                            description = "By the leader's labels: key=value, key!=value, key, !key, joined by commas.")
+                            description =
+                                    "Selector for the leader's labels: key=value, key!=value, key, !key,"
+                                            + " separated by commas.")
                     @Nullable
                     String selector,
             @Option(names = "--kind", paramLabel = "KIND") @Nullable String kind,
-            @Option(names = "--leader", paramLabel = "ID", description = "Scopes that this candidate leads.") @Nullable
+            @Option(names = "--leader", paramLabel = "ID", description =
+                    "Only scopes that this candidate leads.") @Nullable
                     String leader,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the scope.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the scope.") @Nullable
                     String search) {
         ListLeadershipsRequest request = ListLeadershipsRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
@@ -77,12 +81,12 @@ public final class LeadersCommand {
                 LeadershipServiceGrpc.getListLeadershipsMethod(), request, Leadership.class, Tables.LEADERSHIPS, flags);
     }
 
-    @Command(description = "Shows one scope: its leader, its fencing token and who waits.")
+    @Command(description = "Shows one scope: its leader, its fencing token and the waiting candidates.")
     int status(
             @Parameters(paramLabel = "SCOPE", description = SCOPE) String scope,
             @Option(
                             names = {"-w", "--watch"},
-                            description = "Show it, and then again with every change, until Ctrl-C.")
+                            description = "Show the scope again after every change, until Ctrl-C.")
                     boolean watch) {
         if (watch) {
             return mesh.watch(
@@ -97,23 +101,25 @@ public final class LeadersCommand {
     @Command(
             description = {
                 "Campaigns for a scope.",
-                "The answer names the lease: it must be kept alive (renew), or the scope is lost when its TTL is over."
+                "The response includes a lease. Keep it alive with renew, or the leadership is lost when the"
+                        + " lease expires."
             })
     int campaign(
             @Parameters(paramLabel = "SCOPE", description = SCOPE) String scope,
-            @Option(names = "--candidate", required = true, paramLabel = "ID", description = "Who campaigns.")
+            @Option(names = "--candidate", required = true, paramLabel = "ID", description = "The candidate's id.")
                     String candidate,
             @Option(
                             names = "--ttl",
                             paramLabel = "DURATION",
                             defaultValue = "60s",
-                            description = "1s to 24h, default 60s.")
+                            description = "TTL of the lease: 1s to 24h. Default: 60s.")
                     String ttl,
-            @Option(names = "--kind", paramLabel = "KIND", description = "Of a new scope: what it is about.") @Nullable
+            @Option(names = "--kind", paramLabel = "KIND", description =
+                    "For a new scope: what kind of leadership it is.") @Nullable
                     String kind,
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Labels of the leader.") @Nullable
                     Map<String, String> labels,
-            @Option(names = "--queue", description = "Wait in the queue when another leads.") boolean queue,
+            @Option(names = "--queue", description = "Wait in the queue if another candidate leads.") boolean queue,
             @Mixin MutationFlags flags) {
         return mesh.mutate(
                 LeadershipServiceGrpc.getCampaignMethod(),
@@ -129,7 +135,7 @@ public final class LeadersCommand {
     }
 
     @IgnoredOptions("--consistency")
-    @Command(description = "Keeps a lease alive once: that of a leader, of a candidate who waits, or of a peer.")
+    @Command(description = "Sends one keep-alive for the lease of a leader, a waiting candidate or a peer.")
     int renew(@Parameters(paramLabel = "LEASE", description = "The lease's id.") long lease) {
         return mesh.show(
                 LeaseServiceGrpc.getKeepAliveMethod(),
@@ -140,17 +146,20 @@ public final class LeadersCommand {
     private static com.google.protobuf.Message alive(long lease, KeepAliveResponse response) {
         if (response.getLeasesCount() > 0 && response.getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {
             throw RegistryException.of(
-                    ErrorCode.LEASE_EXPIRED, "lease " + lease + " has ended", "Campaign or register again.");
+                    ErrorCode.LEASE_EXPIRED, "lease " + lease
+                            + " has expired or was revoked", "Campaign or register again.");
         }
         return response.getLeasesCount() > 0 ? response.getLeases(0) : response;
     }
 
-    @Command(description = "Gives up a scope or the place in its queue.")
+    @Command(description = "Resigns the leadership of a scope, or leaves its queue.")
     int resign(
             @Parameters(paramLabel = "SCOPE", description = SCOPE) String scope,
-            @Option(names = "--candidate", required = true, paramLabel = "ID", description = "Who resigns.")
+            @Option(names = "--candidate", required = true, paramLabel = "ID", description =
+                    "The id of the candidate that resigns.")
                     String candidate,
-            @Option(names = "--lease", paramLabel = "ID", description = "Only if this is its lease.") long lease,
+            @Option(names = "--lease", paramLabel = "ID", description =
+                    "Resign only if this is the candidate's lease.") long lease,
             @Mixin MutationFlags flags) {
         return mesh.mutate(
                 LeadershipServiceGrpc.getResignMethod(),
@@ -164,7 +173,7 @@ public final class LeadersCommand {
                 scope);
     }
 
-    @Command(description = "Removes a scope that nobody leads.")
+    @Command(description = "Deletes a scope that has no leader.")
     int delete(@Parameters(paramLabel = "SCOPE", description = SCOPE) String scope, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 LeadershipServiceGrpc.getDeleteLeadershipMethod(),

@@ -15,7 +15,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh leases}. */
 @Command(
         name = "leases",
-        description = "The leases of peers and leaders, as the node that leads the quorum holds them.",
+        description = "Shows the leases of peers and leaders, as tracked by the quorum's leader.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -25,7 +25,7 @@ public final class LeasesCommand {
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description = "Counts them, and says whether the mass-expiry guard holds.")
+    @Command(description = "Counts the leases, and shows whether the mass-expiry guard is holding back expiries.")
     int status() {
         return mesh.show(
                 LeaseServiceGrpc.getGetLeaseSummaryMethod(),
@@ -33,12 +33,12 @@ public final class LeasesCommand {
                 response -> response);
     }
 
-    @Command(description = "Shows what remains of leases; extends none.")
+    @Command(description = "Shows the remaining time of leases, without renewing them.")
     int get(
             @Parameters(
                             paramLabel = "LEASE",
                             arity = "1..*",
-                            description = "The leases' ids, as peers and leaders have them.")
+                            description = "Lease ids, as shown for peers and leaders.")
                     List<Long> ids) {
         return mesh.show(
                 LeaseServiceGrpc.getListLeasesMethod(),
@@ -49,14 +49,14 @@ public final class LeasesCommand {
     @Command(
             name = "release-guard",
             description =
-                    "Lets expire what the mass-expiry guard holds. Peers that are alive after all stay, if they are"
-                            + " kept alive first.")
+                    "Lets the leases that the mass-expiry guard holds back expire. Peers that send a keep-alive first"
+                            + " keep their leases.")
     int releaseGuard(
             @Option(
                             names = "--reason",
                             required = true,
                             paramLabel = "TEXT",
-                            description = "Why, for the audit history.")
+                            description = "Reason for the change, recorded in the audit history.")
                     String reason) {
         return mesh.show(
                 LeaseServiceGrpc.getReleaseExpiryGuardMethod(),

@@ -13,34 +13,39 @@ final class FleetFlags {
             names = {"-l", "--selector"},
             paramLabel = "SELECTOR",
             description =
-                    "All such peers instead of one: by labels as in list, and by zone=, region=, role=, cluster=.")
+                    "Drain all matching peers instead of one: a label selector as in list, which also accepts zone=,"
+                            + " region=, role= and cluster=.")
     @Nullable
     String selector;
 
     @Option(
             names = "--max-unavailable",
             paramLabel = "N",
-            description = "With --selector: so many at once. They go back into service before the next ones.")
+            description =
+                    "With --selector: the number of peers per batch. Each batch returns to service before the"
+                            + " next is drained.")
     int maxUnavailable;
 
     @Option(
             names = "--exec",
             paramLabel = "COMMAND",
-            description = "With --selector: for each peer once it is drained, run this by sh, with its id in"
-                    + " $$OMNIRELAY_PEER. Then it goes back into service.")
+            description =
+                    "With --selector: run this command with sh for each drained peer, with its id in $$OMNIRELAY_PEER."
+                            + " The peer then returns to service.")
     @Nullable
     String exec;
 
     @Option(
             names = "--then-wait",
-            description = "With --selector: ask before drained peers go back into service. The default with"
-                    + " --max-unavailable.")
+            description =
+                    "With --selector: prompt before returning drained peers to service. This is the default with"
+                            + " --max-unavailable.")
     boolean thenWait;
 
     @Option(
             names = "--run",
             paramLabel = "REVISION",
-            description = "Go on with a run that was interrupted: it has said this number.")
+            description = "Resume an interrupted run, using the number that it printed.")
     long run;
 
     /** Whether drained peers go back into service. */
@@ -56,16 +61,16 @@ final class FleetFlags {
     void check(@Nullable String id, MutationFlags flags, Streams streams) {
         if (selector == null) {
             if (id == null) {
-                throw OptionValues.invalid("ID", "", "a peer, or several with --selector");
+                throw OptionValues.invalid("ID", "", "a peer id, or --selector for several peers");
             }
             if (returns() || run != 0) {
                 throw OptionValues.invalid(
-                        "--selector", "", "it with --max-unavailable, --exec, --then-wait and --run");
+                        "--selector", "", "--selector when you use --max-unavailable, --exec, --then-wait or --run");
             }
             return;
         }
         if (id != null) {
-            throw OptionValues.invalid("--selector", selector, "either a peer or --selector");
+            throw OptionValues.invalid("--selector", selector, "either a peer id or --selector");
         }
         if (maxUnavailable < 0) {
             throw OptionValues.invalid("--max-unavailable", Integer.toString(maxUnavailable), "1 or more");
@@ -77,7 +82,8 @@ final class FleetFlags {
             throw OptionValues.invalid(
                     "--selector",
                     selector,
-                    "one peer with --if-match, --request-id, --request-approval and --approval: they are for one change");
+                    "a single peer with --if-match, --request-id, --request-approval or --approval; they apply"
+                            + " to one change");
         }
         if (exec != null && thenWait) {
             throw OptionValues.invalid("--exec", exec, "either --exec or --then-wait");
@@ -86,7 +92,8 @@ final class FleetFlags {
             throw OptionValues.invalid(
                     "--max-unavailable",
                     Integer.toString(maxUnavailable),
-                    "--exec COMMAND too: nobody can be asked here when drained peers may go back into service");
+                    "--exec COMMAND as well; without a terminal, there is no way to ask when drained peers may"
+                            + " return to service");
         }
     }
 }

@@ -13,15 +13,17 @@ import picocli.CommandLine.Option;
 
 /** A peer's fields as options. Fields that are not given stay unchanged. */
 final class PeerFields {
-    @Option(names = "--file", paramLabel = "FILE", description = "The fields from YAML or JSON; - for standard input.")
+    @Option(names = "--file", paramLabel = "FILE", description =
+            "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "For example gateway, dispatcher, worker.")
+    @Option(names = "--role", paramLabel = "ROLE", description =
+            "The peer's role, for example gateway, dispatcher, worker.")
     @Nullable
     String role;
 
-    @Option(names = "--cluster", paramLabel = "ID", description = "The cluster that it belongs to.")
+    @Option(names = "--cluster", paramLabel = "ID", description = "The cluster that the peer belongs to.")
     @Nullable
     String cluster;
 
@@ -52,7 +54,7 @@ final class PeerFields {
     @Option(
             names = "--endpoint",
             paramLabel = "TRANSPORT=HOST:PORT",
-            description = "For example grpc=10.0.0.7:443. Repeatable.")
+            description = "An endpoint of the peer, for example grpc=10.0.0.7:443. Repeatable.")
     @Nullable
     Map<String, String> endpoints;
 

@@ -49,7 +49,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh peers}. */
 @Command(
         name = "peers",
-        description = "The registered nodes of the mesh.",
+        description = "Manages peers: the registered instances of your services.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -69,24 +69,28 @@ public final class PeersCommand {
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
                             description =
-                                    "By labels: key=value, key!=value, key, !key, key in (a,b), joined by commas.")
+                                    "Label selector: key=value, key!=value, key, !key, key in (a,b),"
+                                            + " separated by commas.")
                     @Nullable
                     String selector,
             @Option(
                             names = "--state",
                             paramLabel = "STATE",
                             split = ",",
-                            description = "active, cordoned, draining, drained.")
+                            description = "Filter by state: active, cordoned, draining, drained.")
                     @Nullable
                     List<String> states,
-            @Option(names = "--status", paramLabel = "STATUS", split = ",", description = "alive, suspect, left.")
+            @Option(names = "--status", paramLabel = "STATUS", split = ",", description =
+                    "Filter by status: alive, suspect, left.")
                     @Nullable
                     List<String> statuses,
             @Option(names = "--role", paramLabel = "ROLE") @Nullable String role,
             @Option(names = "--cluster", paramLabel = "ID") @Nullable String cluster,
             @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search,
-            @Option(names = "--leases", description = "With what remains of each lease, as the leader holds it.")
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id.") @Nullable String search,
+            @Option(names = "--leases", description =
+                    "Also show the remaining time of each lease, as tracked by the leader.")
                     boolean leases) {
         ListPeersRequest request = ListPeersRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
@@ -125,7 +129,9 @@ public final class PeersCommand {
             @Option(
                             names = "--lease-ttl",
                             paramLabel = "DURATION",
-                            description = "With a lease, 1s to 24h, that must be kept alive. Default: none.")
+                            description =
+                                    "Register with a lease of this TTL (1s to 24h), which must be kept alive."
+                                            + " Default: no lease.")
                     @Nullable
                     String leaseTtl,
             @Mixin MutationFlags flags) {
@@ -136,7 +142,7 @@ public final class PeersCommand {
         return mesh.mutate(PeerServiceGrpc.getRegisterPeerMethod(), request.build(), flags);
     }
 
-    @Command(description = "Changes the named fields of a peer.")
+    @Command(description = "Updates the specified fields of a peer.")
     int update(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Mixin PeerFields fields,
@@ -166,7 +172,7 @@ public final class PeersCommand {
             } else if (change.length() > 1 && change.endsWith("-")) {
                 removed.add(change.substring(0, change.length() - 1));
             } else {
-                throw OptionValues.invalid("label", change, "key=value to set or key- to remove");
+                throw OptionValues.invalid("label", change, "key=value to set a label, or key- to remove one");
             }
         }
         return mesh.mutate(
@@ -175,7 +181,7 @@ public final class PeersCommand {
                 flags);
     }
 
-    @Command(description = "Keeps a peer from taking new work.")
+    @Command(description = "Stops a peer from taking new work.")
     int cordon(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getCordonPeerMethod(),
@@ -193,24 +199,24 @@ public final class PeersCommand {
 
     @Command(
             description = {
-                "Has the registry move a peer's shards to others, and waits until it has none.",
-                "With --selector: of several, also batch by batch for a rolling upgrade."
+                "Moves a peer's shards to other peers, and waits until it has none.",
+                "With --selector, drains several peers, optionally in batches for a rolling upgrade."
             },
             footer = {
                 "",
-                "A drain goes on without this command. With --timeout it waits at most so long, else until",
-                "nothing has changed for 5 minutes. To end a drain: omnirelay mesh peers resume ID."
+                "The drain continues if this command exits. The command waits up to --timeout, or else until",
+                "there is no progress for 5 minutes. To cancel a drain: omnirelay mesh peers resume ID."
             })
     int drain(
             @Parameters(arity = "0..1", paramLabel = "ID", description = ID) @Nullable String id,
-            @Option(names = "--complete", description = "Only report that a drain has finished.") boolean complete,
-            @Option(names = "--no-wait", description = "Only begin.") boolean noWait,
+            @Option(names = "--complete", description = "Only mark the drain as finished.") boolean complete,
+            @Option(names = "--no-wait", description = "Start the drain without waiting for it.") boolean noWait,
             @Mixin FleetFlags fleet,
             @Mixin MutationFlags flags) {
         fleet.check(id, flags, mesh.streams());
         if (fleet.selector != null) {
             if (complete) {
-                throw OptionValues.invalid("--complete", "true", "one peer with it, not --selector");
+                throw OptionValues.invalid("--complete", "true", "a single peer with --complete, not --selector");
             }
             return drainFleet(fleet.selector, fleet.plan(), !noWait, flags);
         }
@@ -261,7 +267,8 @@ public final class PeersCommand {
                 Runnable leave = () -> {
                     poller.stop();
                     streams.err()
-                            .println("The drain of " + id + " goes on. To end it: omnirelay mesh peers resume " + id);
+                            .println("The drain of " + id
+                                    + " continues. To cancel it: omnirelay mesh peers resume " + id);
                 };
                 try (Interrupt interrupt = new Interrupt(leave, streams, INTERRUPTED)) {
                     if (!drain.await(List.of(id))) {
@@ -273,14 +280,14 @@ public final class PeersCommand {
             mesh.shown(PeerServiceGrpc.getDrainPeerMethod(), response);
             if (PeerDrain.isLeftToOthers(response.getPeer())) {
                 streams.err()
-                        .println("note: before its upgrade is finalized, this quorum moves no shards. When " + id
+                        .println("note: this quorum moves no shards until its upgrade is finalized. When " + id
                                 + " has none left: omnirelay mesh peers drain " + id + " --complete");
             }
         }
         return 0;
     }
 
-    @Command(description = "Takes a draining or drained peer back into service.")
+    @Command(description = "Returns a draining or drained peer to service.")
     int resume(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getResumePeerMethod(),
@@ -288,7 +295,7 @@ public final class PeersCommand {
                 flags);
     }
 
-    @Command(description = "Takes a peer out of service at once, until it is unquarantined.")
+    @Command(description = "Takes a peer out of service immediately, until it is unquarantined.")
     int quarantine(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getQuarantinePeerMethod(),
@@ -298,7 +305,7 @@ public final class PeersCommand {
                 id);
     }
 
-    @Command(description = "Takes a quarantined peer back into service.")
+    @Command(description = "Returns a quarantined peer to service.")
     int unquarantine(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getUnquarantinePeerMethod(),
@@ -306,10 +313,11 @@ public final class PeersCommand {
                 flags);
     }
 
-    @Command(description = "Takes a peer's leave: its lease ends, its record stays.")
+    @Command(description = "Marks a peer as left: revokes its lease, but keeps its record.")
     int leave(
             @Parameters(paramLabel = "ID", description = ID) String id,
-            @Option(names = "--lease", paramLabel = "ID", description = "Only if this is its lease.") long lease,
+            @Option(names = "--lease", paramLabel = "ID", description =
+                    "Apply only if this is the peer's lease.") long lease,
             @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getLeavePeerMethod(),

@@ -22,7 +22,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh versions}. */
 @Command(
         name = "versions",
-        description = "What each peer speaks.",
+        description = "Shows the versions that peers support.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -52,7 +52,7 @@ public final class VersionsCommand {
                 flags);
     }
 
-    @Command(description = "Shows what one peer speaks.")
+    @Command(description = "Shows the versions that one peer supports.")
     int get(@Parameters(paramLabel = "PEER", description = "The peer's id.") String peer) {
         return mesh.show(
                 VersionServiceGrpc.getGetVersionsMethod(),
@@ -60,7 +60,7 @@ public final class VersionsCommand {
                 GetVersionsResponse::getVersions);
     }
 
-    @Command(description = "Counts the versions of the fleet, and shows what all of it speaks.")
+    @Command(description = "Counts the peers by version, and shows what all of them support.")
     int summary() {
         return mesh.show(
                 VersionServiceGrpc.getSummarizeVersionsMethod(),

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh approvals}. */
 @Command(
         name = "approvals",
-        description = "Changes that wait for somebody else to approve them.",
+        description = "Manages approvals: changes that wait for another person to approve them.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -33,14 +33,17 @@ public final class ApprovalsCommand {
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description = "Lists what was asked for and is neither used, rejected nor gone.")
+    @Command(description = "Lists approval requests that have not been used, rejected or removed.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--requester", paramLabel = "PRINCIPAL", description = "Who asked.") @Nullable
+            @Option(names = "--requester", paramLabel = "PRINCIPAL", description =
+                    "Filter by the principal that made the request.") @Nullable
                     String requester,
-            @Option(names = "--verb", paramLabel = "VERB", description = "For example DrainPeer.") @Nullable
+            @Option(names = "--verb", paramLabel = "VERB", description =
+                    "Filter by RPC, for example DrainPeer.") @Nullable
                     String verb,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id or of the change.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id or the change.") @Nullable
                     String search) {
         return mesh.list(
                 PolicyServiceGrpc.getListApprovalsMethod(),
@@ -55,7 +58,7 @@ public final class ApprovalsCommand {
                 flags);
     }
 
-    @Command(description = "Shows one, with the whole change.")
+    @Command(description = "Shows one approval request, with the full change.")
     int show(@Parameters(paramLabel = "ID", description = ID) String id) {
         return mesh.show(
                 PolicyServiceGrpc.getGetApprovalMethod(),
@@ -63,7 +66,7 @@ public final class ApprovalsCommand {
                 GetApprovalResponse::getApproval);
     }
 
-    @Command(description = "Approves a change that somebody else asked for, and that you could make yourself.")
+    @Command(description = "Approves another principal's request. You must be allowed to make the change yourself.")
     int approve(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PolicyServiceGrpc.getApproveMutationMethod(),
@@ -73,7 +76,7 @@ public final class ApprovalsCommand {
                 id);
     }
 
-    @Command(description = "Ends one: rejects another's, or withdraws your own.")
+    @Command(description = "Rejects another principal's request, or withdraws your own.")
     int reject(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PolicyServiceGrpc.getRejectMutationMethod(),

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh policies}. */
 @Command(
         name = "policies",
-        description = "What is asked of changes beyond rights: a reason, a change ticket, approvals.",
+        description = "Manages policies that require a reason, a change ticket or approvals for changes.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -39,10 +39,11 @@ public final class PoliciesCommand {
             @Option(
                             names = "--verb",
                             paramLabel = "VERB",
-                            description = "Those that hold for it, for example DrainPeer.")
+                            description = "Only policies that apply to this RPC, for example DrainPeer.")
                     @Nullable
                     String verb,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search) {
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id.") @Nullable String search) {
         return mesh.list(
                 PolicyServiceGrpc.getListActionPoliciesMethod(),
                 ListActionPoliciesRequest.newBuilder()
@@ -63,7 +64,7 @@ public final class PoliciesCommand {
                 GetActionPolicyResponse::getActionPolicy);
     }
 
-    @Command(description = "Makes a policy, or replaces the one of that id. It holds at once, on every node.")
+    @Command(description = "Creates or replaces a policy. It takes effect immediately on every node.")
     int put(
             @Parameters(paramLabel = "ID", description = ID) String id,
             @Mixin PolicyFields fields,

@@ -11,7 +11,8 @@ import picocli.CommandLine.Option;
 
 /** A policy's fields as options. */
 final class PolicyFields {
-    @Option(names = "--file", paramLabel = "FILE", description = "The fields from YAML or JSON; - for standard input.")
+    @Option(names = "--file", paramLabel = "FILE", description =
+            "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
@@ -19,7 +20,8 @@ final class PolicyFields {
             names = "--verb",
             paramLabel = "VERB",
             split = ",",
-            description = "Which changes: DrainPeer, or Delete* for all that begin so, or * for all. Repeatable.")
+            description =
+                    "RPC that the policy applies to: a name (DrainPeer), a prefix (Delete*) or * for all. Repeatable.")
     @Nullable
     List<String> verbs;
 
@@ -27,7 +29,7 @@ final class PolicyFields {
             names = "--namespace",
             paramLabel = "NAMESPACE",
             split = ",",
-            description = "Only where shards of it change. Repeatable.")
+            description = "Apply only to changes of shards in this namespace. Repeatable.")
     @Nullable
     List<String> namespaces;
 
@@ -35,38 +37,41 @@ final class PolicyFields {
             names = "--cluster",
             paramLabel = "ID",
             split = ",",
-            description = "Only where this cluster or a peer of it changes. Repeatable.")
+            description = "Apply only to changes of this cluster or its peers. Repeatable.")
     @Nullable
     List<String> clusters;
 
-    @Option(names = "--require-reason", description = "Asks for a reason.")
+    @Option(names = "--require-reason", description = "Require a reason.")
     boolean requireReason;
 
-    @Option(names = "--require-ticket", description = "Asks for a change ticket.")
+    @Option(names = "--require-ticket", description = "Require a change ticket.")
     boolean requireTicket;
 
     @Option(
             names = "--ticket-pattern",
             paramLabel = "PATTERN",
-            description = "Asks for a ticket like it; # for digits, * at the end for anything: CHG-#.")
+            description =
+                    "Require a ticket that matches this pattern, for example CHG-#; # matches digits, and a trailing"
+                            + " * any suffix.")
     @Nullable
     String ticketPattern;
 
-    @Option(names = "--require-approvals", paramLabel = "N", description = "Asks that so many others approve it: 1-5.")
+    @Option(names = "--require-approvals", paramLabel = "N", description =
+            "Require approvals from this many other principals: 1-5.")
     int requiredApprovals;
 
     @Option(
             names = "--approver",
             paramLabel = "PRINCIPAL|GROUP",
             split = ",",
-            description = "Whose approvals count. Repeatable. Default: those of all who could make the change.")
+            description = "An approver whose approvals count. Repeatable. Default: anyone who could make the change.")
     @Nullable
     List<String> approvers;
 
     @Option(
             names = "--approval-ttl",
             paramLabel = "TIME",
-            description = "How long an approval can be given and used: 12h. Default: 24h.")
+            description = "How long an approval can be granted and used, for example 12h. Default: 24h.")
     @Nullable
     String approvalTtl;
 
@@ -74,7 +79,7 @@ final class PolicyFields {
     @Nullable
     String description;
 
-    @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Of the policy itself. Repeatable.")
+    @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Label to set on the policy itself. Repeatable.")
     @Nullable
     Map<String, String> labels;
 
@@ -109,7 +114,7 @@ final class PolicyFields {
             policy.getMetaBuilder().putAllLabels(labels);
         }
         if (policy.getVerbsCount() == 0) {
-            throw OptionValues.invalid("--verb", "", "at least one, for example DrainPeer, Delete* or *");
+            throw OptionValues.invalid("--verb", "", "at least one RPC, for example DrainPeer, Delete* or *");
         }
         return policy.build();
     }

@@ -23,20 +23,21 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh quotas}. */
 @Command(
         name = "quotas",
-        description = "How many shards namespaces may have.",
+        description = "Manages quotas on the number of shards per namespace.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class QuotasCommand {
-    private static final String NAMESPACE = "The namespace; * for each one without a quota of its own.";
+    private static final String NAMESPACE = "The namespace; * sets the default for namespaces without their own quota.";
 
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description = "Lists quotas in order of namespace. What is used of them: mesh capacity.")
+    @Command(description = "Lists quotas in order of namespace. For their usage, see mesh capacity.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the namespace.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the namespace.") @Nullable
                     String search) {
         return mesh.list(
                 QuotaServiceGrpc.getListQuotasMethod(),
@@ -57,10 +58,11 @@ public final class QuotasCommand {
                 GetQuotaResponse::getNamespaceQuota);
     }
 
-    @Command(description = "Makes a quota, or replaces the one of that namespace. What is there already stays.")
+    @Command(description = "Creates or replaces the quota of a namespace. Existing shards are kept.")
     int put(
             @Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace,
-            @Option(names = "--shards-max", paramLabel = "N", required = true, description = "So many, 0 or more.")
+            @Option(names = "--shards-max", paramLabel = "N", required = true, description =
+                    "Maximum number of shards, 0 or more.")
                     long shardsMax,
             @Option(names = "--description", paramLabel = "TEXT") @Nullable String description,
             @Mixin MutationFlags flags) {
@@ -75,7 +77,7 @@ public final class QuotasCommand {
                 flags);
     }
 
-    @Command(description = "Deletes a quota: the namespace may have as many shards as the registry, or as * says.")
+    @Command(description = "Deletes a quota. The namespace is then limited by the * quota, or by the registry's limit.")
     int delete(
             @Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace,
             @Mixin MutationFlags flags) {

@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh probes}. */
 @Command(
         name = "probes",
-        description = "The checks that the nodes (or --node) run on themselves.",
+        description = "Shows and runs the self-checks of all nodes, or of --node.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @IgnoredOptions("--consistency")
@@ -36,7 +36,7 @@ public final class ProbesCommand {
 
     @Command(description = "Shows the last result of each probe.")
     int list(
-            @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "Only those with it. Repeatable.")
+            @Option(names = "--tag", paramLabel = "KEY=VALUE", description = "Only probes with this tag. Repeatable.")
                     @Nullable
                     Map<String, String> tags) {
         return show(
@@ -45,8 +45,8 @@ public final class ProbesCommand {
                 tags == null ? Map.of() : tags);
     }
 
-    @Command(description = "Runs a probe now; exit code 6 if it fails.")
-    int run(@Parameters(paramLabel = "NAME", description = "The probe.") String name) {
+    @Command(description = "Runs a probe now; exits with 6 if it fails.")
+    int run(@Parameters(paramLabel = "NAME", description = "The probe's name.") String name) {
         int exitCode = show(
                 ProbeServiceGrpc.getRunProbeMethod(),
                 RunProbeRequest.newBuilder().setName(name).build(),
@@ -55,7 +55,7 @@ public final class ProbesCommand {
     }
 
     @Command(description = "Shows the last 100 results of a probe.")
-    int history(@Parameters(paramLabel = "NAME", description = "The probe.") String name) {
+    int history(@Parameters(paramLabel = "NAME", description = "The probe's name.") String name) {
         return show(
                 ProbeServiceGrpc.getListProbeHistoryMethod(),
                 ListProbeHistoryRequest.newBuilder().setName(name).build(),

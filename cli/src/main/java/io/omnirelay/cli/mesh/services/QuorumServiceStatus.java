@@ -22,7 +22,7 @@ final class QuorumServiceStatus {
 
     private QuorumServiceStatus() {}
 
-    /** @param notes is told of nodes that do not answer */
+    /** @param notes is notified of nodes that do not answer */
     static GetServiceStatusResponse ask(Session session, String name, PrintStream notes) {
         var method = DiscoveryServiceGrpc.getGetServiceStatusMethod();
         GetServiceStatusRequest request =
@@ -51,7 +51,8 @@ final class QuorumServiceStatus {
                         .forEach(service ->
                                 services.merge(service.getName(), service, QuorumServiceStatus::withClients));
             } catch (CompletionException e) {
-                notes.println("note: " + Visible.line(node) + " gives no status; its xDS clients are not counted");
+                notes.println("note: " + Visible.line(node)
+                        + " did not report its status; its xDS clients are not counted");
             }
         });
         return first.toBuilder()

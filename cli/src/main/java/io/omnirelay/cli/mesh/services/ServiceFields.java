@@ -16,33 +16,35 @@ final class ServiceFields {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "The fields from YAML or JSON; - for standard input. Other options win.")
+            description =
+                    "Read the fields from a YAML or JSON file; - for standard input. Other options override the file.")
     @Nullable
     String file;
 
-    @Option(names = "--role", paramLabel = "ROLE", description = "Of its peers. Default without --selector: NAME.")
+    @Option(names = "--role", paramLabel = "ROLE", description =
+            "Select peers by this role. Default without --selector: NAME.")
     @Nullable
     String role;
 
-    @Option(names = "--selector", paramLabel = "SELECTOR", description = "Its peers, by their labels.")
+    @Option(names = "--selector", paramLabel = "SELECTOR", description = "Select peers by their labels.")
     @Nullable
     String selector;
 
     @Option(
             names = "--endpoint",
             paramLabel = "TRANSPORT",
-            description = "Which endpoint of a peer: grpc or http2. Default: the first of these.")
+            description = "The peer endpoint to use: grpc or http2. Default: the first of these that the peer has.")
     @Nullable
     String transport;
 
-    @Option(names = "--port", paramLabel = "PORT", description = "In place of the endpoint's port.")
+    @Option(names = "--port", paramLabel = "PORT", description = "Port to use instead of the endpoint's port.")
     @Nullable
     Integer port;
 
     @Option(
             names = "--locality",
             paramLabel = "NEAR",
-            description = "Clients prefer peers of their own zone, or region.")
+            description = "Make clients prefer peers in their own zone or region.")
     @Nullable
     String locality;
 
@@ -50,22 +52,23 @@ final class ServiceFields {
             names = "--split",
             paramLabel = "VERSION=WEIGHT",
             split = ",",
-            description = "Shares of the calls by the peers' version: 1.4=90,1.5=10.")
+            description = "Split traffic by peer version, for example 1.4=90,1.5=10.")
     @Nullable
     Map<String, Integer> split;
 
     @Option(
             names = "--shard-namespace",
             paramLabel = "NAMESPACE",
-            description = "Calls with the header x-meshkit-shard go to the holder of that shard.")
+            description = "Route calls with the header x-meshkit-shard to the holder of that shard in this namespace.")
     @Nullable
     String namespace;
 
-    @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Of the service itself. Repeatable.")
+    @Option(names = "--label", paramLabel = "KEY=VALUE", description =
+            "Label to set on the service itself. Repeatable.")
     @Nullable
     Map<String, String> labels;
 
-    @Option(names = "--description", paramLabel = "TEXT", description = "For people.")
+    @Option(names = "--description", paramLabel = "TEXT", description = "Free-text description.")
     @Nullable
     String description;
 

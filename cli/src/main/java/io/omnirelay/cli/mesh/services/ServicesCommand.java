@@ -27,24 +27,25 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh services}. */
 @Command(
         name = "services",
-        description = "The names under which xDS and DNS give out peers.",
+        description = "Manages services: the names that xDS and DNS resolve to peers.",
         footer = {
             "",
-            "Every role is a service already. A record picks peers by labels, splits",
-            "calls between versions, prefers near peers, or routes by shard."
+            "Every peer role is a service by default. A service record can select peers by label, split",
+            "traffic between versions, prefer nearby peers, or route by shard."
         },
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class ServicesCommand {
-    private static final String NAME = "The service.";
+    private static final String NAME = "The service's name.";
 
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description = "Shows all services, roles included, their xDS clients, and what is wrong.")
+    @Command(description = "Shows all services (including peer roles), their xDS clients, and any problems.")
     @IgnoredOptions("--consistency")
-    int status(@Parameters(paramLabel = "NAME", arity = "0..1", description = "Only this one.") @Nullable String name) {
+    int status(@Parameters(paramLabel = "NAME", arity = "0..1", description =
+            "Show only this service.") @Nullable String name) {
         try (Session session = mesh.sessionOfOneRegion()) {
             GetServiceStatusResponse status = QuorumServiceStatus.ask(
                     session, Texts.of(name), mesh.streams().err());
@@ -66,16 +67,17 @@ public final class ServicesCommand {
     }
 
     @Command(
-            description = "Prints the file with which an xDS client finds this quorum.",
-            footer = {"", "The file names this context's credential: use the client's own context."})
+            description = "Prints the bootstrap file that an xDS client needs to connect to this quorum.",
+            footer = {"",
+                    "The file refers to the current context's credential, so run this with the client's own context."})
     @IgnoredOptions({"--consistency", "--node"})
     int bootstrap(
-            @Parameters(paramLabel = "CLIENT", description = "grpc-java, grpc (other languages) or envoy.")
+            @Parameters(paramLabel = "CLIENT", description = "Client type: grpc-java, grpc (other languages) or envoy.")
                     String client,
             @Option(
                             names = "--id",
                             paramLabel = "NAME",
-                            description = "Of the client, in status and logs. Default: CLIENT.")
+                            description = "The client's id, shown in status and logs. Default: CLIENT.")
                     @Nullable
                     String id,
             @Mixin ClientPlace place) {
@@ -88,16 +90,17 @@ public final class ServicesCommand {
         return 0;
     }
 
-    @Command(description = "Lists the records of services in order of name.")
+    @Command(description = "Lists service records in order of name.")
     int list(
             @Mixin ListFlags flags,
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
-                            description = "By the services' own labels.")
+                            description = "Selector for the labels of the services themselves.")
                     @Nullable
                     String selector,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the name.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the name.") @Nullable
                     String search) {
         return mesh.list(
                 DiscoveryServiceGrpc.getListServicesMethod(),
@@ -119,7 +122,7 @@ public final class ServicesCommand {
                 GetServiceResponse::getService);
     }
 
-    @Command(description = "Makes a service, or replaces it: what is not given gets its default.")
+    @Command(description = "Creates or replaces a service. Omitted fields get their defaults.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Mixin ServiceFields fields,
@@ -132,7 +135,7 @@ public final class ServicesCommand {
                 flags);
     }
 
-    @Command(description = "Deletes the record of a service; a role of that name takes its place.")
+    @Command(description = "Deletes a service record; a peer role of the same name takes its place.")
     int delete(@Parameters(paramLabel = "NAME", description = NAME) String name, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 DiscoveryServiceGrpc.getDeleteServiceMethod(),
@@ -143,10 +146,10 @@ public final class ServicesCommand {
     }
 
     static final class ClientPlace {
-        @Option(names = "--region", paramLabel = "REGION", description = "Where the client is.")
+        @Option(names = "--region", paramLabel = "REGION", description = "The client's region.")
         String region = "";
 
-        @Option(names = "--zone", paramLabel = "ZONE", description = "Where the client is.")
+        @Option(names = "--zone", paramLabel = "ZONE", description = "The client's zone.")
         String zone = "";
     }
 }

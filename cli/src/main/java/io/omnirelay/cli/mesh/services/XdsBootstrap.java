@@ -64,7 +64,7 @@ record XdsBootstrap(ClientContext context, String id, String region, String zone
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     client + " needs a certificate and a CA, and this context lacks one",
-                    "Get them by: omnirelay mesh bootstrap join; then name its directory with --context.");
+                    "Get them with omnirelay mesh bootstrap join, then pass its output directory to --context.");
         }
     }
 

@@ -14,7 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** The plan that a command means: one named by its id, or the only open one of a namespace, or of all. */
+/**
+ * Resolves the plan that a command refers to: by its id, or as the only open plan of a namespace or of the registry.
+ */
 final class MeantPlan {
     private static final Pattern ID = Pattern.compile(".+\\.\\d+");
     private static final String LIST = "omnirelay mesh shards rebalance list";
@@ -76,7 +78,7 @@ final class MeantPlan {
                     ErrorCode.INVALID_REQUEST,
                     "several plans are open: "
                             + open.stream().map(RebalancePlan::getId).collect(Collectors.joining(", ")),
-                    "Name one of them.");
+                    "Specify one of them.");
         }
         return open.getFirst().getId();
     }
@@ -85,6 +87,7 @@ final class MeantPlan {
         return RegistryException.of(
                 ErrorCode.NOT_FOUND,
                 namespace == null ? "no plan is open" : "no plan of " + namespace + " is open",
-                "Those that have ended: " + LIST + ". A new one: omnirelay mesh shards rebalance plan NAMESPACE.");
+                "To list finished plans: " + LIST
+                        + ". To create a plan: omnirelay mesh shards rebalance plan NAMESPACE.");
     }
 }

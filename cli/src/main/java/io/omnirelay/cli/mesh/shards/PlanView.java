@@ -14,11 +14,11 @@ import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Shows people a plan at work: a row per move that has ended, and how far it is. */
+/** Shows a running plan: a row per finished move, and the overall progress. */
 final class PlanView extends NotedView {
     private final Table<RebalanceMove>.Printer printer;
     private final Progress progress;
-    private final Set<String> told = new HashSet<>();
+    private final Set<String> reported = new HashSet<>();
     private @Nullable RebalancePlan plan;
 
     PlanView(Streams streams) {
@@ -30,12 +30,12 @@ final class PlanView extends NotedView {
     @Override
     public void received(WatchResponse message) {
         PlanWatch.plans(message).forEach(newer -> {
-            // Of what was over before, only failures are still of interest.
+            // Of the moves that finished earlier, only failures are of interest.
             boolean all = plan != null;
             plan = newer;
             for (RebalanceMove move : newer.getMovesList()) {
                 if (hasEnded(move)
-                        && told.add(move.getShardId())
+                        && reported.add(move.getShardId())
                         && (all || move.getState() == RebalanceMove.State.FAILED)) {
                     progress.clear();
                     printer.add(move);
@@ -58,7 +58,7 @@ final class PlanView extends NotedView {
             return;
         }
         String state = plan.getState() == RebalancePlanState.REBALANCE_PLAN_STATE_PENDING
-                ? "waits to be approved"
+                ? "awaiting approval"
                 : Names.of(plan.getState());
         progress.show(Progress.bar(plan.getId(), RebalanceTexts.ended(plan), plan.getMovesCount()) + "  " + state + ", "
                 + RebalanceTexts.count(plan, RebalanceMove.State.MOVING) + " moving");

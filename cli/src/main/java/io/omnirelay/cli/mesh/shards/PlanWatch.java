@@ -67,7 +67,7 @@ final class PlanWatch implements WatchView {
             throw RegistryException.of(
                     ErrorCode.NOT_FOUND,
                     "there is no plan " + id,
-                    "See those there are: omnirelay mesh shards rebalance list");
+                    "To list the plans: omnirelay mesh shards rebalance list");
         }
         return switch (plan.getState()) {
             case REBALANCE_PLAN_STATE_FAILED -> MOVES_FAILED;

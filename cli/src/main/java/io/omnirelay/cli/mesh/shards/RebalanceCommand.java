@@ -40,7 +40,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh shards rebalance}. */
 @Command(
         name = "rebalance",
-        description = "How evenly shards are spread, and the plans that move them.",
+        description = "Shows how evenly shards are distributed, and manages rebalance plans.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -50,12 +50,12 @@ public final class RebalanceCommand {
     @ParentCommand
     ShardsCommand shards;
 
-    @Command(description = "Shows how the shards of each namespace are spread, and what the registry does about it.")
+    @Command(description = "Shows the shard distribution and rebalancing status of each namespace.")
     int status(
             @Parameters(
                             arity = "0..1",
                             paramLabel = "NAMESPACE",
-                            description = "With what each node has. Default: all.")
+                            description = "Show one namespace, with details per node. Default: all namespaces.")
                     @Nullable
                     String namespace) {
         Streams streams = shards.mesh.streams();
@@ -76,22 +76,25 @@ public final class RebalanceCommand {
     }
 
     @Command(
-            description = "Plans the best moves for a namespace now, or the given ones, and shows them.",
-            footer = {"", "Nothing moves before the plan is approved: by --approve, or by the command of that name."})
+            description = "Creates and shows a plan with the best moves for a namespace, or with the specified moves.",
+            footer = {"", "No shard moves until the plan is approved, with --approve or the approve command."})
     int plan(
             @Parameters(paramLabel = "NAMESPACE", description = "The namespace.") String namespace,
             @Option(
                             names = "--move",
                             paramLabel = "SHARD=NODE",
-                            description = "Move this shard there. Repeatable. Default: the registry finds the moves.")
+                            description =
+                                    "Move this shard to this node. Repeatable. Default: the registry"
+                                            + " chooses the moves.")
                     @Nullable
                     Map<String, String> moves,
             @Option(
                             names = "--force",
-                            description = "As much as perfect balance needs, at once, whatever the policy says on how"
-                                    + " much and when.")
+                            description =
+                                    "Plan all moves needed for perfect balance, ignoring the policy's limits on how"
+                                            + " many shards move and when.")
                     boolean force,
-            @Option(names = "--approve", description = "Begin at once.") boolean approve,
+            @Option(names = "--approve", description = "Approve the plan and start it immediately.") boolean approve,
             @Mixin MutationFlags flags) {
         CreateRebalancePlanRequest.Builder request =
                 CreateRebalancePlanRequest.newBuilder().setNamespace(namespace).setForce(force);
@@ -129,7 +132,7 @@ public final class RebalanceCommand {
                             .setRequestId(requestId.isEmpty() ? "" : requestId + ".approve")
                             .build());
         } catch (RegistryException e) {
-            shards.mesh.streams().err().println("plan " + id + " is made, and waits to be approved");
+            shards.mesh.streams().err().println("plan " + id + " was created and awaits approval");
             throw e;
         }
     }
@@ -147,11 +150,11 @@ public final class RebalanceCommand {
         RebalanceTexts.print(plan, streams);
         if (waits) {
             streams.out().println();
-            streams.out().println("To begin: omnirelay mesh shards rebalance approve " + plan.getId());
+            streams.out().println("To start it: omnirelay mesh shards rebalance approve " + plan.getId());
         }
     }
 
-    @Command(description = "Begins with the moves of a plan.")
+    @Command(description = "Approves a plan and starts its moves.")
     int approve(
             @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
             @Mixin MutationFlags flags) {
@@ -163,7 +166,7 @@ public final class RebalanceCommand {
                 "");
     }
 
-    @Command(description = "Lets no further move begin; those that have begun end.")
+    @Command(description = "Pauses a plan. Moves in progress finish, but no new ones start.")
     int pause(
             @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
             @Mixin MutationFlags flags) {
@@ -175,7 +178,7 @@ public final class RebalanceCommand {
                 "");
     }
 
-    @Command(description = "Goes on with a paused plan.")
+    @Command(description = "Resumes a paused plan.")
     int resume(
             @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
             @Mixin MutationFlags flags) {
@@ -187,7 +190,7 @@ public final class RebalanceCommand {
                 "");
     }
 
-    @Command(description = "Ends a plan for good. What has moved stays where it is.")
+    @Command(description = "Cancels a plan permanently. Shards that have moved stay where they are.")
     int cancel(
             @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
             @Mixin MutationFlags flags) {
@@ -199,7 +202,7 @@ public final class RebalanceCommand {
                 "cancel");
     }
 
-    @Command(description = "Ends a plan, and moves back at once what it has moved. Also for plans that have ended.")
+    @Command(description = "Stops a plan and immediately moves its shards back. Also works for finished plans.")
     int rollback(
             @Parameters(arity = "0..1", paramLabel = "PLAN", description = PLAN) @Nullable String plan,
             @Mixin MutationFlags flags) {
@@ -229,15 +232,15 @@ public final class RebalanceCommand {
     }
 
     @Command(
-            description = "Shows the moves of a plan as they end, until the plan has ended.",
+            description = "Shows each move of a plan as it finishes, until the plan is finished.",
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:The plan is completed.", "1:Moves have failed.", "6:It was cancelled."})
+            exitCodeList = {"0:The plan is completed.", "1:Moves have failed.", "6:The plan was cancelled."})
     int watch(
             @Parameters(
                             arity = "0..1",
                             paramLabel = "PLAN",
                             description =
-                                    "Its id, or its namespace for the newest. Default: the only one that is open.")
+                                    "The plan's id, or a namespace for its newest plan. Default: the only open plan.")
                     @Nullable
                     String plan) {
         String id;
@@ -247,7 +250,7 @@ public final class RebalanceCommand {
         return PlanWatch.run(shards.mesh, id);
     }
 
-    @Command(description = "Lists plans: those that are open, and the newest that have ended.")
+    @Command(description = "Lists open plans and the most recent finished ones.")
     int list(
             @Mixin ListFlags flags,
             @Option(
@@ -259,7 +262,7 @@ public final class RebalanceCommand {
                             names = "--state",
                             paramLabel = "STATE",
                             split = ",",
-                            description = "pending, executing, paused, completed, failed, cancelled.")
+                            description = "Filter by state: pending, executing, paused, completed, failed, cancelled.")
                     @Nullable
                     List<String> states) {
         return shards.mesh.list(

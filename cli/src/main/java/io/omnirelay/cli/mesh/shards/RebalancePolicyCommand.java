@@ -23,7 +23,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh shards rebalance policy}. */
 @Command(
         name = "policy",
-        description = "How the shards of each namespace are spread.",
+        description = "Manages the rebalance policy of each namespace.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
@@ -40,7 +40,8 @@ public final class RebalancePolicyCommand {
     @Command(description = "Lists policies in order of namespace.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the namespace.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the namespace.") @Nullable
                     String search) {
         return mesh().list(
                         RebalanceServiceGrpc.getListRebalancePoliciesMethod(),
@@ -53,7 +54,7 @@ public final class RebalancePolicyCommand {
                         flags);
     }
 
-    @Command(description = "Shows the policy of a namespace. A limit of 0 is the default.")
+    @Command(description = "Shows the policy of a namespace. A limit of 0 means the default.")
     int get(@Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace) {
         return mesh().show(
                         RebalanceServiceGrpc.getGetRebalancePolicyMethod(),
@@ -63,7 +64,7 @@ public final class RebalancePolicyCommand {
                         GetRebalancePolicyResponse::getRebalancePolicy);
     }
 
-    @Command(description = "Makes the policy of a namespace, or replaces it: what is not given gets its default.")
+    @Command(description = "Creates or replaces the policy of a namespace. Omitted fields get their defaults.")
     int put(
             @Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace,
             @Mixin RebalancePolicyFields fields,

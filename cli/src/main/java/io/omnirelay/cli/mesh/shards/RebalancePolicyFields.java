@@ -24,26 +24,28 @@ final class RebalancePolicyFields {
     @Option(
             names = {"-f", "--file"},
             paramLabel = "FILE",
-            description = "The fields from YAML or JSON; - for standard input. Other options win.")
+            description =
+                    "Read the fields from a YAML or JSON file; - for standard input. Other options override the file.")
     @Nullable
     String file;
 
     @Option(
             names = "--mode",
             paramLabel = "MODE",
-            description = "automatic (default), approval: plans wait until somebody approves them, or manual: shards"
-                    + " move only when somebody asks for it.")
+            description =
+                    "automatic (default), approval (plans wait for approval) or manual (shards move only on request).")
     @Nullable
     String mode;
 
     @Option(
             names = "--owners",
             paramLabel = "SOURCE",
-            description = "Who gets the shards: workers (default), processes that claim them, or peers.")
+            description = "What shards are assigned to: workers (default; processes that claim them) or peers.")
     @Nullable
     String owners;
 
-    @Option(names = "--peer-selector", paramLabel = "SELECTOR", description = "With --owners peers: by their labels.")
+    @Option(names = "--peer-selector", paramLabel = "SELECTOR", description =
+            "With --owners peers: select the peers by their labels.")
     @Nullable
     String peerSelector;
 
@@ -51,11 +53,13 @@ final class RebalancePolicyFields {
     @Nullable
     String strategy;
 
-    @Option(names = "--exclude", paramLabel = "NODE", split = ",", description = "Gets no shards. Repeatable.")
+    @Option(names = "--exclude", paramLabel = "NODE", split = ",", description =
+            "A node that gets no shards. Repeatable.")
     @Nullable
     List<String> excluded;
 
-    @Option(names = "--prefer", paramLabel = "NODE", split = ",", description = "Gets them rather. Repeatable.")
+    @Option(names = "--prefer", paramLabel = "NODE", split = ",", description =
+            "A node that is preferred for shards. Repeatable.")
     @Nullable
     List<String> preferred;
 
@@ -64,64 +68,70 @@ final class RebalancePolicyFields {
             paramLabel = "SCORER=0-100",
             split = ",",
             description =
-                    "How much counts: load (default 10), locality (5), preference (3), health (3), placement (1).")
+                    "Weight of a placement factor: load (default 10), locality (5), preference (3), health (3),"
+                            + " placement (1).")
     @Nullable
     Map<String, Double> weights;
 
     @Option(
             names = "--tolerance",
             paramLabel = "PERCENT",
-            description = "A node so much above its fair share is left alone. Default: 10.")
+            description =
+                    "How far a node may be above its fair share before shards are moved away, in percent. Default: 10.")
     @Nullable
     Integer tolerance;
 
     @Option(
             names = "--settle-time",
             paramLabel = "TIME",
-            description = "How long it must be uneven before the registry plans. Default: 10s.")
+            description = "How long an imbalance must last before the registry creates a plan. Default: 10s.")
     @Nullable
     String settleTime;
 
-    @Option(names = "--cooldown", paramLabel = "TIME", description = "Between two of its plans. Default: 30s.")
+    @Option(names = "--cooldown", paramLabel = "TIME", description =
+            "Minimum time between two automatic plans. Default: 30s.")
     @Nullable
     String cooldown;
 
     @Option(
             names = "--plan-percent-max",
             paramLabel = "PERCENT",
-            description = "Of the shards, so many in one plan. Default: 10.")
+            description = "Maximum percentage of the shards that one plan may move. Default: 10.")
     @Nullable
     Integer planPercentMax;
 
-    @Option(names = "--in-flight-max", paramLabel = "N", description = "Shards that move at once. Default: 64.")
+    @Option(names = "--in-flight-max", paramLabel = "N", description =
+            "Maximum number of concurrent moves. Default: 64.")
     @Nullable
     Integer inFlightMax;
 
     @Option(
             names = "--in-flight-per-node-max",
             paramLabel = "N",
-            description = "Of these, to or from one node. Default: 16.")
+            description = "Maximum number of concurrent moves to or from one node. Default: 16.")
     @Nullable
     Integer inFlightPerNodeMax;
 
     @Option(
             names = "--moves-per-hour-max",
             paramLabel = "N",
-            description = "Moves for balance within an hour. Default: no limit.")
+            description = "Maximum number of balancing moves per hour. Default: no limit.")
     @Nullable
     Integer movesPerHourMax;
 
     @Option(
             names = "--move-timeout",
             paramLabel = "TIME",
-            description = "How long a holder may take to let go of a shard. Default: 1m.")
+            description = "How long a holder may take to release a shard. Default: 1m.")
     @Nullable
     String moveTimeout;
 
     @Option(
             names = "--window",
             paramLabel = "[DAYS@]HH:MM+TIME",
-            description = "When balancing may begin, in UTC: sat,sun@02:00+4h. Repeatable. Default: always.")
+            description =
+                    "Time window in which balancing may start, in UTC, for example sat,sun@02:00+4h. Repeatable."
+                            + " Default: always.")
     @Nullable
     List<String> windows;
 

@@ -42,7 +42,7 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh shards}. */
 @Command(
         name = "shards",
-        description = "Who shall own which part of a namespace, and who works on it.",
+        description = "Manages shards and their assignment to peers.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent and the parameters are set by picocli.
@@ -56,7 +56,7 @@ public final class ShardsCommand {
         @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The shard's namespace.")
         String namespace;
 
-        @Parameters(index = "1", paramLabel = "SHARD", description = "The shard's id in it.")
+        @Parameters(index = "1", paramLabel = "SHARD", description = "The shard's id within the namespace.")
         String shard;
 
         String name() {
@@ -69,7 +69,7 @@ public final class ShardsCommand {
         @Option(
                 names = "--expected-epoch",
                 paramLabel = "N",
-                description = "Refuse unless this is the shard's owner epoch.")
+                description = "Fail unless this is the shard's current owner epoch.")
         long expected;
     }
 
@@ -83,23 +83,26 @@ public final class ShardsCommand {
                             paramLabel = "NAMESPACE")
                     @Nullable
                     String namespace,
-            @Option(names = "--owner", paramLabel = "PEER", description = "Who shall own them.") @Nullable String owner,
-            @Option(names = "--holder", paramLabel = "PEER", description = "Who works on them.") @Nullable
+            @Option(names = "--owner", paramLabel = "PEER", description =
+                    "Filter by owner: the peer that a shard is assigned to.") @Nullable String owner,
+            @Option(names = "--holder", paramLabel = "PEER", description =
+                    "Filter by holder: the node that is working on a shard.") @Nullable
                     String holder,
             @Option(
                             names = "--status",
                             paramLabel = "STATUS",
                             split = ",",
-                            description = "active, draining, paused, disabled.")
+                            description = "Filter by status: active, draining, paused, disabled.")
                     @Nullable
                     List<String> statuses,
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
-                            description = "By labels: key=value, key!=value, key, !key, joined by commas.")
+                            description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
                     @Nullable
                     String selector,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the id.") @Nullable String search) {
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the id.") @Nullable String search) {
         ListShardsRequest request = ListShardsRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
                 .setOrderBy(sort.by)
@@ -130,18 +133,21 @@ public final class ShardsCommand {
                 GetShardResponse::getShard);
     }
 
-    @Command(description = "Lists what became of shards between two revisions, oldest first.")
+    @Command(description = "Lists changes to shards between two revisions, oldest first.")
     int diff(
             @Mixin ListFlags flags,
-            @Option(names = "--from", paramLabel = "REVISION", description = "Changes after it; default: all kept.")
+            @Option(names = "--from", paramLabel = "REVISION", description =
+                    "Only changes after this revision. Default: all retained changes.")
                     long from,
-            @Option(names = "--to", paramLabel = "REVISION", description = "Inclusive; default: the newest.") long to,
+            @Option(names = "--to", paramLabel = "REVISION", description =
+                    "Last revision, inclusive. Default: the newest.") long to,
             @Option(
                             names = {"-n", "--namespace"},
                             paramLabel = "NAMESPACE")
                     @Nullable
                     String namespace,
-            @Option(names = "--owner", paramLabel = "PEER", description = "Before or after the change.") @Nullable
+            @Option(names = "--owner", paramLabel = "PEER", description =
+                    "Only shards with this owner before or after the change.") @Nullable
                     String owner) {
         return mesh.list(
                 ShardServiceGrpc.getDiffShardsMethod(),
@@ -172,10 +178,10 @@ public final class ShardsCommand {
     }
 
     @Command(
-            description = "Shows who would own the shards of a namespace by a strategy; changes nothing.",
+            description = "Simulates how a strategy would assign the shards of a namespace; changes nothing.",
             footer = {
                 "",
-                "Without --sim-node the active peers are taken, each with the weight of its label meshkit.io/weight."
+                "Without --sim-node, uses the active peers, each weighted by its meshkit.io/weight label."
             })
     int simulate(
             @Option(
@@ -186,8 +192,9 @@ public final class ShardsCommand {
             @Option(
                             names = "--strategy",
                             paramLabel = "ID",
-                            description = "rendezvous (default), weighted-rendezvous, bounded-rendezvous, ring,"
-                                    + " locality.")
+                            description =
+                                    "Placement strategy: rendezvous (default), weighted-rendezvous, bounded-rendezvous,"
+                                            + " ring, locality.")
                     @Nullable
                     String strategy,
             @Option(
@@ -196,7 +203,7 @@ public final class ShardsCommand {
                             description = "A node to simulate with. Repeatable.")
                     @Nullable
                     List<String> nodes,
-            @Option(names = "--changes-only", description = "Leave out the shards whose owner stays.")
+            @Option(names = "--changes-only", description = "Omit shards whose owner would not change.")
                     boolean changesOnly) {
         SimulateShardsRequest.Builder request = SimulateShardsRequest.newBuilder()
                 .setNamespace(namespace)
@@ -212,17 +219,18 @@ public final class ShardsCommand {
     }
 
     @IgnoredOptions("--consistency")
-    @Command(description = "Creates those of the shards shard-0, shard-1, … that do not exist yet.")
+    @Command(description = "Creates the shards shard-0, shard-1, …, skipping those that exist.")
     int create(
             @Parameters(paramLabel = "NAMESPACE", description = "The shards' namespace.") String namespace,
-            @Option(names = "--count", required = true, paramLabel = "N", description = "How many there should be.")
+            @Option(names = "--count", required = true, paramLabel = "N", description = "Total number of shards.")
                     int count,
-            @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.") @Nullable
+            @Option(names = "--reason", paramLabel = "TEXT", description =
+                    "Reason for the change, recorded in the audit history.") @Nullable
                     String reason,
             @Option(
                             names = "--ticket",
                             paramLabel = "TICKET",
-                            description = "The change ticket, for the audit history.")
+                            description = "Change ticket, recorded in the audit history.")
                     @Nullable
                     String ticket,
             @Option(names = "--dry-run", description = "Show what would be created, and change nothing.")
@@ -247,18 +255,21 @@ public final class ShardsCommand {
 
     @Command(
             description =
-                    "Creates a shard, or replaces it: what is not given becomes empty, except the owner of a shard"
-                            + " that workers own.")
+                    "Creates or replaces a shard. Omitted fields are cleared, except the owner of a shard that"
+                            + " workers own.")
     int upsert(
             @Mixin ShardId id,
-            @Option(names = "--file", paramLabel = "FILE", description = "The fields from YAML or JSON.") @Nullable
+            @Option(names = "--file", paramLabel = "FILE", description =
+                    "Read the fields from a YAML or JSON file.") @Nullable
                     String file,
-            @Option(names = "--strategy", paramLabel = "ID", description = "rendezvous, ring, locality, …") @Nullable
+            @Option(names = "--strategy", paramLabel = "ID", description =
+                    "Placement strategy: rendezvous, ring, locality, …") @Nullable
                     String strategy,
             @Option(names = "--owner", paramLabel = "PEER") @Nullable String owner,
             @Option(names = "--leader", paramLabel = "PEER") @Nullable String leader,
             @Option(names = "--capacity", paramLabel = "NUMBER") @Nullable Double capacity,
-            @Option(names = "--status", paramLabel = "STATUS", description = "active, draining, paused, disabled.")
+            @Option(names = "--status", paramLabel = "STATUS", description =
+                    "New status: active, draining, paused, disabled.")
                     @Nullable
                     String status,
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Repeatable.") @Nullable
@@ -295,10 +306,11 @@ public final class ShardsCommand {
                 flags);
     }
 
-    @Command(description = "Gives a shard to a peer.")
+    @Command(description = "Assigns a shard to a peer.")
     int assign(
             @Mixin ShardId id,
-            @Option(names = "--owner", required = true, paramLabel = "PEER", description = "Empty takes it away.")
+            @Option(names = "--owner", required = true, paramLabel = "PEER", description =
+                    "The new owner; an empty value unassigns the shard.")
                     String owner,
             @Option(names = "--leader", paramLabel = "PEER") @Nullable String leader,
             @Mixin EpochFlag epoch,
@@ -318,7 +330,8 @@ public final class ShardsCommand {
     @Command(name = "set-status", description = "Activates, drains, pauses or disables a shard.")
     int setStatus(
             @Mixin ShardId id,
-            @Parameters(index = "2", paramLabel = "STATUS", description = "active, draining, paused, disabled.")
+            @Parameters(index = "2", paramLabel = "STATUS", description =
+                    "New status: active, draining, paused, disabled.")
                     String status,
             @Mixin EpochFlag epoch,
             @Mixin MutationFlags flags) {

@@ -37,7 +37,7 @@ import picocli.CommandLine.ParentCommand;
 @Command(
         name = "workers",
         description = {
-            "The processes that work on shards.",
+            "Manages workers: the processes that work on shards.",
             "In Java the SDK does all of this; these commands are for scripts and other languages."
         },
         synopsisSubcommandLabel = "COMMAND",
@@ -56,10 +56,11 @@ public final class WorkersCommand {
 
     /** Names a worker. */
     static class WorkerId {
-        @Parameters(index = "0", paramLabel = "NAMESPACE", description = "The namespace whose shards it works on.")
+        @Parameters(index = "0", paramLabel = "NAMESPACE", description =
+                "The namespace whose shards the worker works on.")
         String namespace;
 
-        @Parameters(index = "1", paramLabel = "NODE", description = "The id of its peer.")
+        @Parameters(index = "1", paramLabel = "NODE", description = "The id of the worker's peer.")
         String node;
 
         String name() {
@@ -69,7 +70,7 @@ public final class WorkersCommand {
 
     /** What proves that the caller is the worker. */
     static final class LeaseFlag {
-        @Option(names = "--lease", paramLabel = "ID", description = "Only if this is the worker's lease.")
+        @Option(names = "--lease", paramLabel = "ID", description = "Apply only if this is the worker's lease.")
         long id;
     }
 
@@ -79,7 +80,9 @@ public final class WorkersCommand {
                 index = "2..*",
                 arity = "1..*",
                 paramLabel = "SHARD=EPOCH",
-                description = "To claim: the shard's owner epoch. To release: the epoch that the claim has told.")
+                description =
+                        "A shard and its epoch: the owner epoch for claim, or the epoch that the claim returned"
+                                + " for release.")
         Map<String, Long> shards;
 
         List<ShardClaim> list() {
@@ -101,7 +104,8 @@ public final class WorkersCommand {
                     @Nullable
                     String namespace,
             @Option(names = "--node-id", paramLabel = "PEER") @Nullable String peer,
-            @Option(names = "--search", paramLabel = "TEXT", description = "Part of the node's id.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description =
+                    "Filter by a substring of the node id.") @Nullable
                     String search) {
         return mesh.list(
                 OwnershipServiceGrpc.getListWorkersMethod(),
@@ -128,26 +132,28 @@ public final class WorkersCommand {
     }
 
     @Command(
-            description = "Makes a worker: from now on the registry gives it shards.",
-            footer = {"", "It must keep its lease alive: omnirelay mesh leaders renew LEASE."})
+            description = "Registers a worker, so that the registry assigns shards to it.",
+            footer = {"", "The worker must keep its lease alive: omnirelay mesh leaders renew LEASE."})
     int register(
             @Mixin WorkerId id,
             @Option(
                             names = "--lease-ttl",
                             paramLabel = "TIME",
                             required = true,
-                            description = "1s to 24h. When its lease ends, its shards go to others.")
+                            description =
+                                    "TTL of the lease: 1s to 24h. When the lease expires, the shards go to"
+                                            + " other workers.")
                     String leaseTtl,
             @Option(
                             names = "--weight",
                             paramLabel = "NUMBER",
-                            description = "Its share beside the others'. Default: 1.")
+                            description = "The worker's share of the shards, relative to other workers. Default: 1.")
                     double weight,
             @Option(
                             names = "--capacity",
                             paramLabel = "NUMBER",
                             description =
-                                    "How much it takes: the sum of the shards' capacity hints. Default: no limit.")
+                                    "Maximum sum of the capacity hints of the worker's shards. Default: no limit.")
                     double capacity,
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Repeatable.") @Nullable
                     Map<String, String> labels,
@@ -169,7 +175,8 @@ public final class WorkersCommand {
                 flags);
     }
 
-    @Command(description = "Has a worker's shards moved to others. It works on each until it has released it.")
+    @Command(description =
+            "Moves a worker's shards to other workers. It keeps working on each shard until it releases it.")
     int retire(@Mixin WorkerId id, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 OwnershipServiceGrpc.getRetireWorkerMethod(),
@@ -183,8 +190,8 @@ public final class WorkersCommand {
 
     @Command(
             description = {
-                "Ends a worker and its lease. Others may have its shards at once:",
-                "make sure that its process works on none any more."
+                "Removes a worker and revokes its lease. Other workers can claim its shards immediately,",
+                "so make sure that its process has stopped working on them."
             })
     int remove(@Mixin WorkerId id, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
         return mesh.mutate(
@@ -200,9 +207,11 @@ public final class WorkersCommand {
     }
 
     @Command(
-            description = "Says that a worker begins with shards. It may only work on those that it then holds.",
+            description = "Claims shards for a worker. The worker may work only on the shards that it then holds.",
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:It holds all of them.", "6:It does not hold all of them: the table says why."})
+            exitCodeList = {
+                    "0:The worker holds all of the shards.",
+                            "6:The worker does not hold all of the shards; the table says why."})
     int claim(@Mixin Claims claims, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
         ClaimShardsRequest request = ClaimShardsRequest.newBuilder()
                 .setNamespace(claims.namespace)
@@ -221,7 +230,8 @@ public final class WorkersCommand {
         }
     }
 
-    @Command(description = "Says that a worker has stopped working on shards: others may begin.")
+    @Command(description =
+            "Releases shards that a worker has stopped working on, so that other workers can claim them.")
     int release(@Mixin Claims claims, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
         ReleaseShardsRequest request = ReleaseShardsRequest.newBuilder()
                 .setNamespace(claims.namespace)

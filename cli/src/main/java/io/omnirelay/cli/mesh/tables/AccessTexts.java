@@ -84,7 +84,7 @@ public final class AccessTexts {
         return Names.parse(Scope.getDescriptor(), name).getNumber();
     }
 
-    /** {@code mesh.operate:CordonPeer,UncordonPeer}, or the scope alone for all of its verbs. */
+    /** {@code mesh.operate:CordonPeer,UncordonPeer}, or the scope alone for all of its RPCs. */
     public static Permission permission(String text) {
         String[] parts = text.split(":", 2);
         Permission.Builder permission = Permission.newBuilder().setScopeValue(scope(parts[0]));
@@ -93,8 +93,8 @@ public final class AccessTexts {
                     .filter(verb -> !verb.isEmpty())
                     .toList();
             if (verbs.isEmpty()) {
-                // No verbs would permit all of them, which is not what the colon suggests.
-                throw OptionValues.invalid("--permission", text, "verbs after the colon, or the scope alone");
+                // No RPCs would permit all of them, which is not what the colon suggests.
+                throw OptionValues.invalid("--permission", text, "RPC names after the colon, or only the scope");
             }
             permission.addAllVerbs(verbs);
         }

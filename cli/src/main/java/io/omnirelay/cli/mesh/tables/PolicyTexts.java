@@ -43,13 +43,13 @@ public final class PolicyTexts {
         String approval = result.getApprovalId();
         if (!approval.isEmpty()) {
             streams.out()
-                    .println("Somebody else approves it with: omnirelay mesh approvals approve " + approval
+                    .println("Another person must approve it with: omnirelay mesh approvals approve " + approval
                             + System.lineSeparator() + "Then repeat the command with --approval " + approval
                             + " in place of --request-approval.");
         }
         for (PolicyRequirement requirement : result.getRequirementsList()) {
             streams.out()
-                    .println("policy " + requirement.getPolicy() + " asks for " + Visible.line(requirement.getDetail())
+                    .println("policy " + requirement.getPolicy() + " requires " + Visible.line(requirement.getDetail())
                             + ": " + (requirement.getMet() ? "given" : "missing, it would be refused"));
         }
     }

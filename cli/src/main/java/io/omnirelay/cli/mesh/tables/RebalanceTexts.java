@@ -104,7 +104,7 @@ public final class RebalanceTexts {
                 .count();
     }
 
-    /** How many of the moves have ended, in whatever way. */
+    /** How many moves have finished, with any outcome. */
     public static long ended(RebalancePlan plan) {
         return plan.getMovesCount()
                 - count(plan, RebalanceMove.State.PENDING)
@@ -133,7 +133,7 @@ public final class RebalanceTexts {
         return Visible.line(all.toString());
     }
 
-    /** At most two decimals, and none that say nothing. */
+    /** At most two decimals, without trailing zeros. */
     static String number(double value) {
         return BigDecimal.valueOf(value)
                 .setScale(2, RoundingMode.HALF_UP)

@@ -87,7 +87,7 @@ public final class LiveTable<E extends Message> implements WatchView {
 
     @Override
     public void resync(ResyncReason reason, String detail) {
-        connection = "beginning anew: " + detail;
+        connection = "resyncing: " + detail;
         change();
     }
 
@@ -143,7 +143,7 @@ public final class LiveTable<E extends Message> implements WatchView {
             lines.add("… and " + hidden + " more");
         }
         String status = "revision " + revision + ", " + shown.size() + (shown.size() == 1 ? " record, " : " records, ")
-                + connection + (leftOut.isEmpty() ? "" : "; no room for " + leftOut);
+                + connection + (leftOut.isEmpty() ? "" : "; columns not shown: " + leftOut);
         lines.add(Visible.line(status));
         screen.draw(lines);
         changed = false;

@@ -20,13 +20,13 @@ public abstract class NotedView implements WatchView {
 
     @Override
     public void resync(ResyncReason reason, String detail) {
-        note("begins anew with the whole state: " + detail);
+        note("restarting with the full state: " + detail);
     }
 
     @Override
     public void connected(String node) {
         if (lost) {
-            note("goes on at " + node);
+            note("resumed on " + node);
         }
         lost = false;
     }

@@ -23,7 +23,7 @@ public interface WatchView {
         return false;
     }
 
-    /** The exit code if somebody ends it before that. */
+    /** The exit code if the watch is interrupted before that. */
     default int interrupted() {
         return 0;
     }

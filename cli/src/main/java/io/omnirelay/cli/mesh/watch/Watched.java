@@ -49,7 +49,7 @@ public record Watched<E extends Message>(Message prototype, Function<RegistryRec
             if (field != null) {
                 request.setField(field, given.getValue());
             } else if (!name.equals("page")) {
-                throw new IllegalArgumentException("no watch filters by " + name);
+                throw new IllegalArgumentException("watches cannot filter by " + name);
             }
         }
         return request.build();

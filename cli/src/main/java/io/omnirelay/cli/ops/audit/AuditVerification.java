@@ -35,7 +35,7 @@ public final class AuditVerification {
         public static Link parse(String option, String text) {
             Matcher matcher = AFTER.matcher(text);
             if (!matcher.matches()) {
-                throw OptionValues.invalid(option, text, "REVISION=HASH as a verification before has shown them");
+                throw OptionValues.invalid(option, text, "REVISION=HASH as printed by an earlier verification");
             }
             return new Link(
                     Long.parseLong(matcher.group(1)),
@@ -151,10 +151,10 @@ public final class AuditVerification {
                 throw RegistryException.of(
                         ErrorCode.CORRUPTION,
                         "audit entry " + entry.getRevision() + " does not follow the one before: it has the hash "
-                                + new Link(entry.getRevision(), entry.getHash()).hex() + ", its content gives "
+                                + new Link(entry.getRevision(), entry.getHash()).hex() + ", but its content hashes to "
                                 + new Link(entry.getRevision(), computed).hex(),
-                        "It, or one before it, was changed. Take a client of the nodes' version: an older one may not"
-                                + " know all fields.");
+                        "This entry or an earlier one was modified. Verify with a client of the same version as the"
+                                + " nodes; an older one may not know all fields.");
             }
         }
         Link here = new Link(entry.getRevision(), entry.getHash());
@@ -172,7 +172,7 @@ public final class AuditVerification {
                 throw RegistryException.of(
                         ErrorCode.CORRUPTION,
                         claim.node() + " says that the chain's hash at revision " + here.revision() + " is "
-                                + claim.hash() + ", the audit history gives " + here.hex(),
+                                + claim.hash() + ", but the audit history gives " + here.hex(),
                         "Compare the nodes: omnirelay quorum hash.");
             }
         }

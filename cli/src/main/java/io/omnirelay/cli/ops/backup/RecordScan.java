@@ -100,7 +100,7 @@ public record RecordScan(Session session, @Nullable String node) {
                     : RegistryException.of(
                             ErrorCode.DEADLINE_EXCEEDED,
                             "the registry has sent nothing for " + SILENCE.toSeconds() + " s",
-                            "Look at it: omnirelay quorum status.");
+                            "Check the quorum: omnirelay quorum status.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted", "", e);

@@ -175,7 +175,7 @@ final class RegistryBackup {
     }
 
     private void writeRest(BackupWriter writer, PrintStream out, BackupHeader header) throws IOException {
-        // Only a node that reports the digest has the verb for the hashes.
+        // Only a node that reports the digest has the RPC for the hashes.
         if (header.getRecordDigest().isEmpty()) {
             warnOfHashes("the node runs a version that cannot list them");
         } else if (mayReadHashes) {

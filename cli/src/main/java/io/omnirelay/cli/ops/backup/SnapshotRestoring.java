@@ -37,7 +37,7 @@ public final class SnapshotRestoring {
     /** @param options reason, ticket and approval */
     public SnapshotRestoring(
             Session session, Streams streams, RestorePoint point, RestoreBegin begin, MutationOptions options) {
-        // The same for the same restore: an approval is for it, whoever types it again.
+        // The same for the same restore, so that an approval stays valid no matter who repeats the command.
         this.id = point.clusterId() + "@" + point.revision();
         this.session = session;
         this.progress = new Progress(streams);
@@ -137,7 +137,7 @@ public final class SnapshotRestoring {
                 return answer;
             }
             progress.show("restored; waiting " + (answer.getWaitMs() + 999) / 1000
-                    + " s, until former leaders and holders of shards have stopped");
+                    + " s for former leaders and shard holders to stop");
             LockSupport.parkNanos(Math.min(answer.getWaitMs(), WAIT_MS_MAX) * 1_000_000);
         }
     }

@@ -84,7 +84,8 @@ public final class FleetDrain {
         List<Peer> selected = FleetSelector.parse(selector).peers(session);
         if (selected.isEmpty()) {
             throw RegistryException.of(
-                    ErrorCode.NOT_FOUND, "no peer fits " + selector, "See them: omnirelay mesh peers list -o wide");
+                    ErrorCode.NOT_FOUND, "no peer matches " + selector,
+                            "To list the peers: omnirelay mesh peers list -o wide");
         }
         return plan.returns() ? serving(selected) : present(selected);
     }
@@ -115,7 +116,7 @@ public final class FleetDrain {
                 : Optional.of(peers.stream().map(drain::get).toList());
     }
 
-    /** Those that are there; the others have no process to hand anything over. */
+    /** Only live peers; the others have no process that could hand anything over. */
     private static List<String> present(List<Peer> selected) {
         return selected.stream()
                 .filter(peer -> peer.getStatus() != PeerStatus.PEER_STATUS_LEFT)
@@ -123,7 +124,7 @@ public final class FleetDrain {
                 .toList();
     }
 
-    /** Those that serve and that this run has not dealt with yet. Somebody has the others out of service on purpose. */
+    /** The peers in service that this run has not handled yet. The others were taken out of service on purpose. */
     private List<String> serving(List<Peer> selected) {
         Set<String> drained = run == 0 ? Set.of() : changed("DrainPeer");
         Set<String> resumed = run == 0 ? Set.of() : changed("ResumePeer");
@@ -137,7 +138,7 @@ public final class FleetDrain {
             }
         }
         if (!others.isEmpty()) {
-            note("out of service before, and left alone: " + String.join(", ", others));
+            note("skipped, already out of service: " + String.join(", ", others));
         }
         return serving;
     }
@@ -169,7 +170,7 @@ public final class FleetDrain {
         if (PeerDrain.isLeftToOthers(begun.getPeer())) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "before its upgrade is finalized, this quorum does not move the shards of " + peer,
+                    "until its upgrade is finalized, this quorum does not move the shards of " + peer,
                     "Finalize it first: omnirelay quorum upgrade finalize");
         }
     }
@@ -195,7 +196,8 @@ public final class FleetDrain {
             streams.err().print("Press Enter when " + String.join(", ", batch) + " may serve again: ");
             streams.err().flush();
             if (new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine() == null) {
-                throw RegistryException.of(ErrorCode.INVALID_REQUEST, "nobody has answered", "The peers stay drained.");
+                throw RegistryException.of(ErrorCode.INVALID_REQUEST,
+                        "input ended without a confirmation", "The peers stay drained.");
             }
             return Map.of();
         } catch (IOException e) {
@@ -220,17 +222,17 @@ public final class FleetDrain {
         if (!failed.isEmpty() && !poller.isStopped()) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "the command has failed for "
+                    "the command failed for "
                             + failed.entrySet().stream()
                                     .map(each -> each.getKey() + " (" + each.getValue() + ")")
                                     .collect(Collectors.joining(", ")),
-                    "They stay drained, and no further peer was touched.");
+                    "They stay drained, and no other peers were changed.");
         }
     }
 
     /** A peer that gets shards before its process is back would leave them without an owner that works. */
     private Optional<Missing> absence(String peer) {
-        String waits = peer + " is not back yet: it does not keep its lease alive";
+        String waits = peer + " is not back yet: it is not renewing its lease";
         return drain.get(peer).getStatus() == PeerStatus.PEER_STATUS_ALIVE
                 ? Optional.empty()
                 : Optional.of(new Missing(waits, waits));
@@ -248,8 +250,8 @@ public final class FleetDrain {
         if (run > 0) {
             note(
                     plan.returns()
-                            ? "The run has ended before its time. To go on, repeat the command with --run " + run
-                            : "The drain goes on. To wait for it again, repeat the command.");
+                            ? "The run stopped early. To resume, repeat the command with --run " + run
+                            : "The drain continues. To wait for it again, repeat the command.");
         }
     }
 
@@ -265,7 +267,7 @@ public final class FleetDrain {
         }
         for (int from = 0; from < peers.size(); from += plan.batch()) {
             streams.out()
-                    .println("dry run, would drain and take back "
+                    .println("dry run, would drain and return to service "
                             + String.join(", ", peers.subList(from, Math.min(peers.size(), from + plan.batch()))));
         }
     }

@@ -42,7 +42,7 @@ final class FleetSelector {
             } else {
                 String key = field.group(1);
                 String wanted = field.group(2);
-                // Who has labelled zones before means the same by it.
+                // Existing selectors that use a zone label keep their meaning.
                 fields.add(peer -> wanted.equals(value.apply(peer))
                         || wanted.equals(peer.getMeta().getLabelsMap().get(key)));
             }

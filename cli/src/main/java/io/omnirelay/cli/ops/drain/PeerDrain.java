@@ -78,7 +78,7 @@ public final class PeerDrain {
                         .build();
             }
             if (QuorumLevel.isFirst(session, false)) {
-                // Until its upgrade is finalized, such a quorum drains as before: by whoever moves the shards.
+                // Until its upgrade is finalized, such a quorum drains as before: the caller moves the shards.
                 return session.call(
                         PeerServiceGrpc.getDrainPeerMethod(),
                         request.toBuilder().clearHandOver().build(),
@@ -161,7 +161,7 @@ public final class PeerDrain {
             return last;
         }
 
-        /** Of several peers it tells how many are left, and what the first of them has. */
+        /** For several peers, reports how many are left, and what the first of them still has. */
         private Missing look(List<String> draining) {
             String first = draining.getFirst();
             Map<String, Long> owned = shards(ListShardsRequest.newBuilder().setOwnerNodeId(first), shard -> true);
@@ -172,7 +172,7 @@ public final class PeerDrain {
             most = peers > 1 ? peers : Math.max(most, left);
             StringJoiner text = new StringJoiner("; ");
             held.forEach((namespace, count) ->
-                    text.add(first + " has not let go of " + counted(count) + " of " + namespace + " yet"));
+                    text.add(first + " has not released " + counted(count) + " of " + namespace + " yet"));
             owned.forEach((namespace, count) ->
                     text.add("no other owner yet for " + counted(count) + " of " + namespace + waitsFor(namespace)));
             return new Missing(
@@ -221,9 +221,9 @@ public final class PeerDrain {
         if (peer.getAdminState() != PeerAdminState.PEER_ADMIN_STATE_DRAINED) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "peer " + id + " was taken back into service by "
+                    "peer " + id + " was returned to service by "
                             + peer.getMeta().getUpdatedBy() + " before it was drained",
-                    "Ask them, then drain it again.");
+                    "Check with them, then drain the peer again.");
         }
     }
 }

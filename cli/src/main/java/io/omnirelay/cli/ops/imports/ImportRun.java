@@ -32,7 +32,7 @@ public final class ImportRun {
 
     private final Importer importer;
     private final int concurrency;
-    private final Consumer<ImportResult> told;
+    private final Consumer<ImportResult> onResult;
     private final Deque<Sent> underWay = new ArrayDeque<>();
 
     /** Records that exist, but are not in their final state yet. */
@@ -50,12 +50,12 @@ public final class ImportRun {
 
     /**
      * @param concurrency records in flight at once, ≥ 1
-     * @param told        receives each record's result, in the file's order, on the thread that runs the import
+     * @param onResult    receives each record's result, in the file's order, on the thread that runs the import
      */
-    public ImportRun(Importer importer, int concurrency, Consumer<ImportResult> told) {
+    public ImportRun(Importer importer, int concurrency, Consumer<ImportResult> onResult) {
         this.importer = importer;
         this.concurrency = concurrency;
-        this.told = told;
+        this.onResult = onResult;
     }
 
     public void run(MeshFile file) {
@@ -122,7 +122,7 @@ public final class ImportRun {
             }
             if (!first.again() || result.fate() == Fate.FAILED) {
                 importer.planned(result);
-                told.accept(result);
+                onResult.accept(result);
             }
         }
     }

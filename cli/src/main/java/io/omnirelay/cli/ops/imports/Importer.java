@@ -85,7 +85,7 @@ public final class Importer {
                 .exceptionally(failure -> placed(ImportResult.failed(kind, record, detail(failure))));
     }
 
-    /** Reads first, as most verbs that create would also replace. */
+    /** Reads first, as most RPCs that create would also replace. */
     private CompletableFuture<Placed> look(RecordKind kind, Message record) {
         return verbs.get(record)
                 .handle((found, failure) -> {
@@ -227,7 +227,7 @@ public final class Importer {
         return RegistryException.detail(
                         ErrorCode.ALREADY_EXISTS,
                         "it exists, and differs in " + fields,
-                        "--upsert makes it what the file says, --skip-existing leaves it.")
+                        "Use --upsert to update it from the file, or --skip-existing to keep it.")
                 .build();
     }
 

@@ -75,7 +75,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** The verbs that write and read whole records. Thread-safe. */
+/** The RPCs that write and read whole records. Thread-safe. */
 public final class RecordVerbs {
     private static final PageRequest PAGE =
             PageRequest.newBuilder().setSize(500).build();
@@ -108,7 +108,7 @@ public final class RecordVerbs {
         this.reading = reading;
     }
 
-    @SuppressWarnings("unchecked") // Every verb of the API has messages as request and response.
+    @SuppressWarnings("unchecked") // Every RPC of the API has messages as request and response.
     private static Map<String, MethodDescriptor<Message, Message>> methods(List<ServiceDescriptor> services) {
         Map<String, MethodDescriptor<Message, Message>> byRequest = new HashMap<>();
         for (ServiceDescriptor service : services) {
@@ -160,7 +160,7 @@ public final class RecordVerbs {
         };
     }
 
-    /** The peer without the fields that have verbs of their own. */
+    /** The peer without the fields that have RPCs of their own. */
     static Peer description(Peer peer) {
         return peer.toBuilder()
                 .clearAdminState()

@@ -23,15 +23,15 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Restarts members one after the other, so that all but one serve at any time: first those that are down, then the
- * followers, then the leader, which hands over before.
+ * Restarts members one at a time, so that all but one are serving at any moment: first those that are down, then the
+ * followers, then the leader, which first transfers its leadership.
  *
  * <p>Thread: one, except for {@link #stop}.
  */
 public final class RollingRestart {
     private static final Duration ASK_LIMIT = Duration.ofSeconds(2);
 
-    /** An election or a busy moment is over by then; what lasts longer is for people to see to. */
+    /** Long enough for an election or a load spike; anything longer needs an operator. */
     private static final Duration OTHERS_LIMIT = Duration.ofSeconds(15);
 
     private static final long PAUSE_MS = 150;
@@ -88,7 +88,7 @@ public final class RollingRestart {
      * @param only  one member; null: all
      * @param begun members that have started since then are left alone
      * @param limit for each to serve again
-     * @param say   is told of each step
+     * @param say   is notified of each step
      * @return the members after it
      * @throws RegistryException when a member does not come back, or another does not serve before it can be restarted
      */
@@ -122,11 +122,11 @@ public final class RollingRestart {
                     limit,
                     now -> absence(now, node, startNanos),
                     missing -> notBack(
-                            node + " was restarted, but " + missing, "See how it goes: omnirelay quorum status"));
+                            node + " was restarted, but " + missing, "Check its progress: omnirelay quorum status"));
             if (stopped) {
                 break;
             }
-            say.accept(node + " restarted, and serves after "
+            say.accept(node + " restarted, and is serving after "
                     + Duration.ofNanos(System.nanoTime() - startNanos).toMillis() / 100 / 10.0 + " s");
             left.remove(node);
         }
@@ -141,8 +141,8 @@ public final class RollingRestart {
             if (!members.contains(only)) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
-                        "--node: " + only + " is no member of the quorum",
-                        "Give one of " + String.join(", ", members) + ".");
+                        "--node: " + only + " is not a member of the quorum",
+                        "Specify one of " + String.join(", ", members) + ".");
             }
             members.retainAll(Set.of(only));
         }
@@ -165,8 +165,8 @@ public final class RollingRestart {
         return view.member(node)
                 .orElseThrow(() -> RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        node + " was removed from the quorum meanwhile",
-                        "See who is left: omnirelay quorum members list"));
+                        node + " was removed from the quorum in the meantime",
+                        "To list the remaining members: omnirelay quorum members list"));
     }
 
     private static boolean answers(QuorumView view, String node) {
@@ -210,14 +210,14 @@ public final class RollingRestart {
         if (uptime(view, node)
                 .filter(uptime -> uptime.compareTo(sinceStart) > 0)
                 .isPresent()) {
-            return Optional.of("its former process still runs");
+            return Optional.of("its old process is still running");
         }
         return view.member(node)
                 .map(member -> lack(view, member))
-                .orElseGet(() -> Optional.of("the quorum does not know it"));
+                .orElseGet(() -> Optional.of("the quorum does not list it as a member"));
     }
 
-    /** Has another member lead while this one still serves: its end then costs no election. */
+    /** Transfers leadership while this member is still serving, so that stopping it causes no election. */
     private QuorumView handOver(QuorumView view, String node, Duration limit, Consumer<String> say) {
         boolean hasOthers = view.members().size() > 1;
         if (!view.leader().equals(node) || !hasOthers) {
@@ -225,7 +225,7 @@ public final class RollingRestart {
         }
         QuorumView after = await(limit, now -> leadership(now, node), missing -> notRestarted(node, missing));
         if (!stopped) {
-            say.accept(node + " has handed over to " + after.leader());
+            say.accept(node + " transferred leadership to " + after.leader());
         }
         return after;
     }
@@ -240,9 +240,9 @@ public final class RollingRestart {
                             QuorumServiceGrpc.getTransferLeadershipMethod(),
                             TransferLeadershipRequest.getDefaultInstance(),
                             new CallSettings(OTHERS_LIMIT, null, true));
-            return Optional.of("it hands over");
+            return Optional.of("it is transferring leadership");
         } catch (RegistryException e) {
-            return Optional.of("it does not hand over: " + e.detail().getMessage());
+            return Optional.of("its leadership transfer failed: " + e.detail().getMessage());
         }
     }
 
@@ -276,14 +276,14 @@ public final class RollingRestart {
         return RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 node + " was not restarted: " + why,
-                "All others must serve first: omnirelay quorum status says what helps.");
+                "All other members must be serving first. For advice, run omnirelay quorum status.");
     }
 
     /** The error of a member that was stopped and does not serve again. */
     public static RegistryException notBack(String message, String hint) {
         return new RegistryException(RegistryException.detail(ErrorCode.INTERNAL, message, hint)
                 .setCode("NOT_READY")
-                // It is about no change of a record.
+                // This failure does not concern a change to a record.
                 .clearApplied()
                 .build());
     }

@@ -28,8 +28,9 @@ public final class ScriptedRestart implements RollingRestart.Means {
             String failure = script.run(Map.of(node, variables)).get(node);
             if (failure != null) {
                 throw RollingRestart.notBack(
-                        "the command has failed for " + node + ": " + failure,
-                        "No further member was touched. See whether " + node + " runs: omnirelay quorum status");
+                        "the command failed for " + node + ": " + failure,
+                        "No other members were restarted. Check whether " + node
+                                + " is running: omnirelay quorum status");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -21,8 +21,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Sees one failover to its end. The quorums go on without it, so a lost answer decides nothing: it asks both sides
- * what has happened, and repeats the request under the same id while neither knows of it. Not thread-safe.
+ * Follows one failover to completion. The quorums continue without this process, so a lost response decides nothing: it
+ * polls both sides, and repeats the request with the same id while neither knows of it. Not thread-safe.
  */
 public final class FailoverRun {
     /** Beyond the pause that is allowed: time for an election on each side. */
@@ -73,7 +73,7 @@ public final class FailoverRun {
             if (e.detail().getApplied() != ErrorDetail.Applied.APPLIED_UNKNOWN) {
                 throw e;
             }
-            steps.accept("No answer came; asking what has happened.");
+            steps.accept("No answer received; checking the state of the failover.");
         }
         return await();
     }
@@ -116,15 +116,16 @@ public final class FailoverRun {
         if (!hasEnded()) {
             throw RegistryException.of(
                     ErrorCode.DEADLINE_EXCEEDED,
-                    "the end of the failover to " + request.getRegion() + " is not known yet",
-                    "The regions go on by themselves: see `omnirelay mesh replication status`, or repeat this to wait again.");
+                    "the outcome of the failover to " + request.getRegion() + " is not known yet",
+                    "The failover continues without this command. See `omnirelay mesh replication status`, or repeat"
+                            + " the command to wait again.");
         }
         if (failover().getStep() == FailoverStep.FAILOVER_STEP_ABORTED) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "aborted: " + failover().getTo() + " did not catch up in time; "
                             + failover().getFrom() + " stays the primary",
-                    "Nothing was lost. See `omnirelay mesh replication status`, or allow more with --pause-max.");
+                    "Nothing was lost. See `omnirelay mesh replication status`, or allow more time with --pause-max.");
         }
         return known.build();
     }
@@ -166,7 +167,7 @@ public final class FailoverRun {
                             > Regions.epoch(known.getReplication()).getEpoch()) {
                 throw RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        "another failover has come since: " + ReplicationTexts.summary(seen),
+                        "another failover has happened since: " + ReplicationTexts.summary(seen),
                         "See both: omnirelay mesh audit list --kind replication");
             }
             return;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 
-/** What an invalidated region has and the primary has not, read a page at a time. */
+/** The changes that an invalidated region has and the primary lacks, read one page at a time. */
 public record LostChanges(Session session) {
     private record Row(AuditEntry entry, RecordChange change) {}
 

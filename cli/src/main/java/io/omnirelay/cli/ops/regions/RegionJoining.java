@@ -23,7 +23,7 @@ import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Makes quorums regions: the first the primary, the others its followers. Not thread-safe. */
+/** Turns quorums into regions: the first becomes the primary, the others its followers. Not thread-safe. */
 public final class RegionJoining {
     private final Session primary;
     private final Streams streams;
@@ -92,11 +92,12 @@ public final class RegionJoining {
                     ErrorCode.PRECONDITION_FAILED,
                     is + " of another replication, whose primary is "
                             + Regions.epoch(theirs.getReplication()).getRegion(),
-                    "A quorum takes part in one, so that there are no loops. First, with its context: omnirelay mesh replication leave");
+                    "A quorum can take part in only one replication, so that there are no loops. First run, with its"
+                            + " context: omnirelay mesh replication leave");
         }
         if (!theirs.getRegion().equals(name)) {
             throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED, is, "Name the client.yaml of " + name + " with --from-context.");
+                    ErrorCode.PRECONDITION_FAILED, is, "Specify the client.yaml of " + name + " with --from-context.");
         }
     }
 
@@ -105,7 +106,7 @@ public final class RegionJoining {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "the quorum of " + name + " has no certificate to call other regions with",
-                    "Make it with `omnirelay quorum link`, or set replication.certificate; then restart its nodes.");
+                    "Create one with `omnirelay quorum link`, or set replication.certificate; then restart its nodes.");
         }
         Region.Builder region =
                 Region.newBuilder().setName(name).setQuorumId(own.getQuorumId()).setPrincipal(own.getPrincipal());
@@ -155,13 +156,14 @@ public final class RegionJoining {
     }
 
     private Optional<Poller.Missing> silent(String from, String to, String problem, Duration silenceMax) {
-        String text = from + " does not reach " + to + ": " + problem;
+        String text = from + " cannot reach " + to + ": " + problem;
         if (System.nanoTime() - inContactAtNanos > silenceMax.toNanos()) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     text,
-                    "The region is added and keeps trying. Each quorum must trust the other (omnirelay quorum link --trust),"
-                            + " and reach it at the addresses of its client.yaml. Mend that, and repeat this command.");
+                    "The region was added and keeps retrying. Each quorum must trust the other (omnirelay quorum link"
+                            + " --trust), and reach it at the addresses in its client.yaml. Fix that, then repeat"
+                            + " this command.");
         }
         return Optional.of(new Poller.Missing("waiting until " + from + " reaches " + to, text));
     }

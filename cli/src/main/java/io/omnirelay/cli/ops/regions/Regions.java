@@ -90,9 +90,9 @@ public final class Regions {
             } else if (!state.getTrouble().isEmpty()) {
                 warnings.add((state.getTrouble().startsWith(name + " ") ? "" : name + ": ") + state.getTrouble());
             } else if (state.getRole() == RegionRole.REGION_ROLE_BACKFILLING) {
-                warnings.add(name + " still copies the records, and cannot take over yet");
+                warnings.add(name + " is still copying the records, and cannot take over yet");
             } else if (state.getRole() == RegionRole.REGION_ROLE_UNSPECIFIED) {
-                warnings.add(name + " does not follow: add it again, or remove it");
+                warnings.add(name + " is not following the primary: add it again, or remove it");
             }
         }
         if (seen(status, status.getOwn().getRegion()).getRegion().isEmpty()) {
