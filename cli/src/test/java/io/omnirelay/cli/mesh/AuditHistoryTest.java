@@ -224,7 +224,8 @@ class AuditHistoryTest {
         oldest = 3;
         Cli.Result result = run("mesh audit verify");
         assertThat(result.exitCode()).isZero();
-        assertThat(result.out()).contains("verified 3 entries, revisions 3–5; the oldest entry's hash could not be recomputed"
+        assertThat(result.out())
+                .contains("verified 3 entries, revisions 3–5; the oldest entry's hash could not be recomputed"
                         + " and was taken as is");
         assertThat(run("mesh audit verify --after 2=" + hash(2)).out()).contains("verified 3 entries, revisions 3–5\n");
         Cli.Result gone = run("mesh audit verify --after 1=" + hash(1));

@@ -201,7 +201,8 @@ class DrainCommandTest {
         assertThat(result.exitCode()).as(result.err()).isZero();
         assertThat(result.out().lines())
                 .containsExactly(
-                        "dry run, would drain and return to service w-1, w-2", "dry run, would drain and return to service w-3");
+                        "dry run, would drain and return to service w-1, w-2",
+                        "dry run, would drain and return to service w-3");
         assertThat(fleet.state("w-1")).isEqualTo("ACTIVE");
     }
 
