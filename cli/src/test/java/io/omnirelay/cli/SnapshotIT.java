@@ -234,8 +234,8 @@ class SnapshotIT {
         refused(changed, 1, "is damaged");
         refused(Arrays.copyOf(whole, whole.length - 9), 1, "is damaged: it ends too early");
         refused(Arrays.copyOf(whole, 40), 1, "is damaged: it ends too early");
-        refused(new byte[0], 2, "is no backup");
-        refused("apiVersion: meshkit.io/v1\nkind: Mesh\n".getBytes(StandardCharsets.UTF_8), 2, "is no backup");
+        refused(new byte[0], 2, "is not a backup");
+        refused("apiVersion: meshkit.io/v1\nkind: Mesh\n".getBytes(StandardCharsets.UTF_8), 2, "is not a backup");
         byte[] newer = whole.clone();
         newer["MESHKIT BACKUP ".length()] = '3';
         refused(newer, 2, "has format 3, and this version reads formats 1 and 2");
@@ -424,7 +424,7 @@ class SnapshotIT {
         assertThat(unclear.exitCode()).isEqualTo(2);
         assertThat(unclear.err()).contains("--keep needs a directory");
         assertThat(run(first, "mesh", "snapshot", "save", missing + "/deeper/").err())
-                .contains("cannot make");
+                .contains("cannot create");
         assertThat(missing).doesNotExist();
 
         done(first, "mesh", "snapshot", "save", missing + "/", "--keep", "30d");

@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The node of this process. It may close and start again without the process ending: the data on the disk are whole, so
- * a restart repairs what went wrong in memory. This happens only a few times an hour; after that an operator has to
- * look.
+ * The node of this process. It may close and start again without the process ending: the data on disk is intact, so a
+ * restart repairs what went wrong in memory. This happens only a few times an hour; after that an operator must
+ * intervene.
  *
  * <p>Thread: any number.
  */
@@ -127,13 +127,13 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
                 isRestarting = begins;
             }
             if (begins) {
-                LOG.warn("this node closes and starts again by itself: {}", why);
+                LOG.warn("this node is restarting itself: {}", why);
                 Thread.ofPlatform().name("restart").start(NodeSupervisor.this::again);
             } else {
                 LOG.error(
-                        "this node does not mend itself any more: {}. Restarting it {} times within an hour has not helped."
-                                + " Stop it, empty its data directory {} and start it: it comes back into the quorum by"
-                                + " itself, with the others' data",
+                        "this node has stopped trying to repair itself: {}. Restarting it {} times within an hour has"
+                                + " not helped. Stop it, empty its data directory {} and start it: it then rejoins the"
+                                + " quorum and copies the data from the other members",
                         why,
                         RESTARTS_MAX,
                         live.get().dataDirectory());

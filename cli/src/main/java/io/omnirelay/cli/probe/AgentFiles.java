@@ -84,7 +84,7 @@ record AgentFiles(Path directory) {
             return from().plus(Duration.ofDays(days));
         }
 
-        /** With time for its last runs to end. */
+        /** Leaves time for the last runs to finish. */
         boolean isOver(Instant now) {
             return to().plusSeconds(300).isBefore(now);
         }
@@ -117,12 +117,12 @@ record AgentFiles(Path directory) {
                                 ? ""
                                 : "; unreadable results: " + report.getUnreadableLines()))
                 .table(
-                        "What was wrong",
+                        "Incidents",
                         List.of("from", "to", "probe", "what"),
                         report.getIncidentsList().stream()
                                 .map(each -> List.of(
                                         each.getFrom(),
-                                        each.hasTo() ? each.getTo() : new HtmlPage.Marked("not ended", false),
+                                        each.hasTo() ? each.getTo() : new HtmlPage.Marked("ongoing", false),
                                         each.getProbe(),
                                         each.getMessage())))
                 .table(

@@ -118,7 +118,7 @@ class RestartCommandTest {
         assertThat(upgraded.exitCode()).as(upgraded.err()).isZero();
         assertThat(restarted()).containsExactly("node-2 on 127.0.0.1", "node-3 on 127.0.0.1", "node-1 on 127.0.0.1");
         assertThat(upgraded.out())
-                .containsSubsequence("node-3 restarted", "node-1 has handed over to node-3\n", "node-1 restarted")
+                .containsSubsequence("node-3 restarted", "node-1 transferred leadership to node-3\n", "node-1 restarted")
                 .endsWith("omnirelay quorum upgrade finalize\n");
     }
 
@@ -133,7 +133,7 @@ class RestartCommandTest {
                 .contains("node-2 was not restarted: node-3 is not ready")
                 .doesNotContain("--since");
         assertThat(restarted()).isEmpty();
-        assertThat(run("restart", "--node", "node-9", "--exec", script()).err()).contains("node-9 is no member");
+        assertThat(run("restart", "--node", "node-9", "--exec", script()).err()).contains("node-9 is not a member");
     }
 
     @Test
@@ -143,7 +143,7 @@ class RestartCommandTest {
 
         assertThat(failed.exitCode()).isEqualTo(1);
         assertThat(failed.err())
-                .contains("the command has failed for node-3: exit code 1", "repeat the command with")
+                .contains("the command failed for node-3: exit code 1", "repeat the command with")
                 .doesNotContain("request id");
         assertThat(restarted()).containsExactly("node-2 on 127.0.0.1");
         String since = Stream.of(failed.err().split("\\s+"))
@@ -165,7 +165,7 @@ class RestartCommandTest {
         Cli.Result failed = run("restart", "--exec", "true");
 
         assertThat(failed.exitCode()).isEqualTo(1);
-        assertThat(failed.err()).contains("node-2 was restarted, but its former process still runs");
+        assertThat(failed.err()).contains("node-2 was restarted, but its old process is still running");
     }
 
     @Test

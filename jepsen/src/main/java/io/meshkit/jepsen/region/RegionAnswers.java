@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Asks again until a region gives the wanted answer. */
+/** Polls a region until it gives the expected answer. */
 final class RegionAnswers {
     static final Duration LIMIT = Duration.ofSeconds(240);
     private static final long PAUSE_MS = 100;

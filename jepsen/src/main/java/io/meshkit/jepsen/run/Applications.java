@@ -87,7 +87,7 @@ final class Applications implements AutoCloseable {
         Poller.await(START_LIMIT_MS, PAUSE_MS, () -> printed(name).contains(Lines.READY) || !process.isAlive());
         if (!printed(name).contains(Lines.READY)) {
             throw new IOException(
-                    "the application " + name + " does not get to work: " + String.join("\n", printed(name)));
+                    "the application " + name + " did not start working: " + String.join("\n", printed(name)));
         }
     }
 

@@ -60,7 +60,7 @@ final class Watchers implements AutoCloseable {
             begin(clients.get(clients.size() - 1), "", document);
         }
         if (!Poller.await(START_LIMIT_MS, PAUSE_MS, () -> followers.stream().allMatch(Follower::hasBegun))) {
-            throw new IllegalStateException("not every watch begins within " + START_LIMIT_MS + " ms");
+            throw new IllegalStateException("not every watch started within " + START_LIMIT_MS + " ms");
         }
     }
 

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/** Fails when a certificate that a node shows or trusts ends within {@code days}. */
+/** Fails when a certificate that a node presents or trusts expires within {@code days}. */
 public final class CertificateDays {
     private CertificateDays() {}
 
@@ -24,7 +24,7 @@ public final class CertificateDays {
                     certificates.get(), Comparator.comparing(CertificateInUse::getEndsAt, Timestamps.comparator()));
             long days =
                     Math.floorDiv(Timestamps.toMillis(first.getEndsAt()) - clock.millis(), TimeUnit.DAYS.toMillis(1));
-            return Probe.Outcome.of(days >= daysMin, first.getSubject() + " ends in " + days + " days");
+            return Probe.Outcome.of(days >= daysMin, first.getSubject() + " expires in " + days + " days");
         };
     }
 }

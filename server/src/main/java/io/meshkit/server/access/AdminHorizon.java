@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Until when anybody can administer the registry, as this node knows it: for the quorum's status and for alerts. Reads
- * the records again when they have changed or when the end that was found has passed. Thread: any number.
+ * When the last admin access to the registry expires, as this node knows it: for the quorum's status and for alerts.
+ * Reads the records again when they have changed or when that time has passed. Thread: any number.
  */
 public final class AdminHorizon {
     /** Warns this long before the end: time to issue another credential. */
@@ -42,10 +42,10 @@ public final class AdminHorizon {
         }
         return Optional.of(
                 untilMs <= clockMs.getAsLong()
-                        ? "nobody has a credential by which to administer the registry: on the machine of the leader,"
-                                + " omnirelay mesh access restore"
-                        : "nobody can administer the registry after " + Instant.ofEpochMilli(untilMs)
-                                + ": issue another administrator's token before, or bind mesh.admin to the SPIFFE id of a"
+                        ? "no credential has admin access to the registry: run omnirelay mesh access restore on the"
+                                + " leader's machine"
+                        : "the last admin access to the registry expires at " + Instant.ofEpochMilli(untilMs)
+                                + ": issue another admin token before then, or bind mesh.admin to the SPIFFE id of a"
                                 + " client certificate");
     }
 

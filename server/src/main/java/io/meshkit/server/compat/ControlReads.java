@@ -28,7 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * Reads our records for the original's verbs. Where the original has no pages, reads all pages, up to a limit.
+ * Reads our records for the original's RPCs. Where the original has no pages, reads all pages, up to a limit.
  *
  * <p>Thread: any number; blocks the caller.
  */
@@ -42,10 +42,10 @@ final class ControlReads {
     private final Asker reads;
     private final Leases leases;
 
-    /** Calls one of our read verbs. */
+    /** Calls one of our read RPCs. */
     @FunctionalInterface
     interface Asker {
-        /** @throws RegistryException like the verb itself */
+        /** @throws RegistryException like the RPC itself */
         <R extends Message> R ask(Message request, R response, Deadline deadline);
     }
 
@@ -72,7 +72,7 @@ final class ControlReads {
                 page -> request.toBuilder().setPage(page).build(),
                 DiffShardsResponse.getDefaultInstance(),
                 DiffShardsResponse::getNextCursor,
-                page -> add(page.getDiffsList(), diffs, "narrow the range, or take pages from /meshkit/shards/diff"),
+                page -> add(page.getDiffsList(), diffs, "narrow the range, or page through /meshkit/shards/diff"),
                 deadline);
         return ShardFeed.resumable(diffs);
     }
@@ -88,7 +88,7 @@ final class ControlReads {
                 page -> ListPeersRequest.newBuilder().setPage(page).build(),
                 ListPeersResponse.getDefaultInstance(),
                 ListPeersResponse::getNextCursor,
-                page -> add(page.getPeersList(), peers, "take pages from /meshkit/peers"),
+                page -> add(page.getPeersList(), peers, "page through /meshkit/peers"),
                 deadline);
         return peers;
     }
@@ -144,7 +144,7 @@ final class ControlReads {
         into.addAll(page);
         if (into.size() > ANSWER_MAX) {
             throw RegistryException.of(
-                    ErrorCode.LIMIT_EXCEEDED, "the answer would hold more than " + ANSWER_MAX + " elements", hint);
+                    ErrorCode.LIMIT_EXCEEDED, "the response would have more than " + ANSWER_MAX + " elements", hint);
         }
     }
 }

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a node's {@link Catalog} up. It stays empty, and costs nothing, until there is a service record or somebody asks.
- * While the state is partly old and partly new, it keeps what it had. Thread: any number.
+ * Keeps a node's {@link Catalog} up to date. It stays empty, and costs nothing, until there is a service record or
+ * somebody asks. While the state is partly old and partly new, it keeps what it had. Thread: any number.
  */
 public final class Discovery implements ApplyListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
@@ -39,7 +39,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
         this.replica = replica;
     }
 
-    /** @param changed is told the services that may be different, by one thread at a time */
+    /** @param changed is notified of the services that may have changed, by one thread at a time */
     public Discovery start(Consumer<Set<String>> changed) {
         listener = changed;
         thread.start();
@@ -119,7 +119,7 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             if (role == RegionRole.REGION_ROLE_BACKFILLING || role == RegionRole.REGION_ROLE_INVALIDATED) {
                 throw new RegistryException(Errors.precondition(
                         "this region does not have the primary's records",
-                        "ask another region; omnirelay mesh replication status says more"));
+                        "ask another region; omnirelay mesh replication status shows details"));
             }
             return catalog.update(view, taken);
         }
@@ -148,9 +148,9 @@ public final class Discovery implements ApplyListener, AutoCloseable {
             }
             return true;
         } catch (RegistryException e) {
-            LOG.debug("services stay as they are: {}", e.getMessage());
+            LOG.debug("failed to refresh services: {}", e.getMessage());
         } catch (RuntimeException e) {
-            LOG.warn("services stay as they are, until the next try", e);
+            LOG.warn("failed to refresh services; will retry", e);
         }
         return false;
     }

@@ -20,9 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 
-/** Refuses an experiment that the quorum cannot bear now, also in a dry run. Its targets check again before they begin. */
+/**
+ * Refuses an experiment that the quorum cannot tolerate now, also in a dry run. Its targets check again before they
+ * begin.
+ */
 public record ExperimentGate(SteadyState steady) {
-    /** @param minters of the other verbs */
+    /** @param minters of the other RPCs */
     public Map<String, Minting.Minter> with(Map<String, Minting.Minter> minters) {
         Map<String, Minting.Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(StartExperimentRequest.getDefaultInstance()), (request, principal) -> {
@@ -45,11 +48,11 @@ public record ExperimentGate(SteadyState steady) {
         String leader = steady.replica().leader().map(NodeId::value).orElse("");
         Optional.ofNullable(steady.ask(List.of()).problem())
                 .ifPresent(problem -> refuse(
-                        "no experiment now: " + problem,
+                        "cannot start an experiment now: " + problem,
                         "all members must have chaos.enabled, be ready, and pass their steady probes"));
         if (plan.getFault() == ExperimentFault.EXPERIMENT_FAULT_TRANSFER
                 && !plan.getNodesList().equals(List.of(leader))) {
-            refuse("only the leader can hand over", "name " + leader);
+            refuse("only the leader can transfer leadership", "name " + leader);
         }
     }
 

@@ -62,7 +62,7 @@ public final class Lessor implements ApplyListener {
 
     private final Set<Long> endedWhileLoading = new HashSet<>();
 
-    /** Tells which leases are another region's. */
+    /** Determines which leases belong to another region. */
     private RegionRow region = RegionRow.getDefaultInstance();
 
     /**
@@ -310,7 +310,7 @@ public final class Lessor implements ApplyListener {
                             .filter(row -> !endedWhileLoading.contains(row.getId()))
                             .forEach(this::changed);
                     heldTerm = term;
-                    LOG.info("holds {} leases in term {}", held.size(), term);
+                    LOG.info("managing {} leases in term {}", held.size(), term);
                 }
             }
         }

@@ -15,7 +15,10 @@ import io.meshkit.v1.SettingsReload;
 import java.util.List;
 import java.util.Map;
 
-/** Shows operators which changes of its settings this node has taken, and has it look at once. Thread: any number. */
+/**
+ * Shows operators which changes of its settings this node has applied, and triggers an immediate reload. Thread: any
+ * number.
+ */
 public final class ReloadVerbs {
     private final String node;
     private final Reloader reloader;
@@ -50,7 +53,7 @@ public final class ReloadVerbs {
                     ErrorCode.PRECONDITION_FAILED,
                     "the settings of " + node + " were not reloaded, the former ones stay in use: "
                             + String.join("; ", reload.problems()),
-                    "mend the file and ask again; server run --check tells what else a start would complain about");
+                    "fix the file and try again; server run --check reports any other startup problems");
         }
         return ReloadSettingsResponse.newBuilder()
                 .setNode(node)

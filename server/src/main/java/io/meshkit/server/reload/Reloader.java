@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts changes of the configuration's files to use while the node runs. Settings that cannot change then wait for a
- * restart; the others are applied together, or not at all.
+ * Applies changes of the configuration files while the node runs. Settings that cannot change then wait for a restart;
+ * the others are applied together, or not at all.
  *
  * <p>It compares contents, as is done for certificates, so files may be rewritten, renamed into place or reached through
  * a swapped link. A change counts when two looks in a row find it. Thread: any number; looks on its own.
@@ -93,7 +93,7 @@ public final class Reloader implements AutoCloseable {
             } catch (InterruptedException e) {
                 return;
             } catch (RuntimeException e) {
-                LOG.error("the configuration's files cannot be looked at", e);
+                LOG.error("failed to check the configuration files", e);
             }
         }
     }

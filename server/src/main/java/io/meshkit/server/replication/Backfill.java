@@ -82,12 +82,13 @@ final class Backfill implements AutoCloseable {
                 throw cause;
             }
             if (!(signal instanceof WatchSignal.Connected)) {
-                throw RegistryException.of(ErrorCode.NO_QUORUM, "the copy broke off after " + records + " records", "");
+                throw RegistryException.of(ErrorCode.NO_QUORUM, "the copy was interrupted after"
+                        + " " + records + " records", "");
             }
         }
     }
 
-    /** Proposes the differences, and tells how many records each part has changed. */
+    /** Proposes the differences, and reports how many records each part has changed. */
     void apply(LeaderLog log, IntConsumer progress) throws InterruptedException, IOException {
         ProposalWindow window = new ProposalWindow(log);
         // From here on nothing else changes the records, and this node has applied all that did.

@@ -22,7 +22,7 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** The verbs that answer about the caller's own rights. Thread: any number; blocks the caller. */
+/** The RPCs that answer about the caller's own rights. Thread: any number; blocks the caller. */
 public final class AccessVerbs {
     /** The method of a caller that somebody else asks about. */
     private static final String ASKED = "asked";
@@ -48,14 +48,14 @@ public final class AccessVerbs {
                 .findFirst()
                 .orElseThrow(() -> invalid(
                         "verb",
-                        "no verb of that name",
+                        "no RPC has that name",
                         NameSuggester.closest(
                                         request.getVerb(),
                                         Contract.verbs().stream()
                                                 .map(Verb::name)
                                                 .toList())
                                 .map(alike -> "did you mean " + alike + "?")
-                                .orElse("as in the contract, for example CordonPeer")));
+                                .orElse("use a name from the API reference, for example CordonPeer")));
         Caller asked = principal.caller();
         if (!request.getPrincipal().isEmpty() && !request.getPrincipal().equals(principal.name())) {
             if (!principal.holds(Scope.SCOPE_ADMIN, access.clock().millis())) {

@@ -24,10 +24,10 @@ import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 
 /**
- * Refuses grants and roles that would have no effect, because of their verbs or of what they are narrowed to, and
+ * Refuses grants and roles that would have no effect, because of their RPCs or of what they are narrowed to, and
  * secrets given in place of names.
  *
- * <p>Checked here and not when the command is applied: other versions have other verbs, and a secret must not get into
+ * <p>Checked here and not when the command is applied: other versions have other RPCs, and a secret must not get into
  * the log.
  */
 final class GrantVerbs {
@@ -42,7 +42,7 @@ final class GrantVerbs {
 
     private GrantVerbs() {}
 
-    /** @param minters of the other verbs */
+    /** @param minters of the other RPCs */
     static Map<String, Minter> with(Map<String, Minter> minters) {
         Map<String, Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(GrantAccessRequest.getDefaultInstance()), GrantVerbs::grant);
@@ -56,7 +56,7 @@ final class GrantVerbs {
             throw invalid(
                     field,
                     field + " is the secret of a token, not a name",
-                    "name the token's principal: omnirelay mesh access tokens list. Whoever may have seen the secret here"
+                    "name the token's principal: omnirelay mesh access tokens list. Anyone who has seen the secret here"
                             + " can use it: revoke that token");
         }
     }
@@ -90,15 +90,15 @@ final class GrantVerbs {
                 String shown = verb.length() > 64 ? verb.substring(0, 64) + "…" : verb;
                 throw invalid(
                         field,
-                        "no verb is called " + shown,
+                        "no RPC is called " + shown,
                         NameSuggester.closest(verb, VERBS.keySet())
                                 .map(alike -> "did you mean " + alike + "?")
-                                .orElse("a verb as in the contract, for example CordonPeer"));
+                                .orElse("use an RPC name from the API reference, for example CordonPeer"));
             }
         }
     }
 
-    /** At least one of the verbs must be within the scope; others, of a wider scope, do no harm. */
+    /** At least one of the RPCs must be within the scope; others, of a wider scope, do no harm. */
     private static void requireScope(String field, List<String> verbs, Scope scope) {
         if (!verbs.isEmpty() && verbs.stream().noneMatch(verb -> VerbRule.includes(scope, scope(verb)))) {
             String first = verbs.getFirst();
@@ -117,7 +117,7 @@ final class GrantVerbs {
         return known(verb).scope();
     }
 
-    /** Requires that the binding is narrowed by something that the records of at least one of its verbs have. */
+    /** Requires that the binding is narrowed by something that the records of at least one of its RPCs have. */
     private static void requireUse(Binding binding) {
         List<String> verbs = binding.getVerbsList();
         Scope builtIn = VerbRule.scope(binding.getRole());
@@ -139,8 +139,8 @@ final class GrantVerbs {
                                 known(verb).recordKind().filter(has.negate()).isPresent())) {
             throw invalid(
                     field,
-                    "what " + String.join(", ", verbs) + " is used on has " + lacking,
-                    "narrow the binding by something else, for example labels; or say force, if it is meant so");
+                    "the records of " + String.join(", ", verbs) + " have " + lacking,
+                    "narrow the binding by something else, for example labels; or set force if this is intended");
         }
     }
 

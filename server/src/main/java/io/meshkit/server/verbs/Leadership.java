@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands over the leadership on request, on any node. Thread: any number. */
+/** Transfers Raft leadership on request, on any node. Thread: any number. */
 public final class Leadership {
     private static final Logger LOG = LoggerFactory.getLogger(Leadership.class);
     private static final long STATUS_TIMEOUT_MS = 1_000;
@@ -85,12 +85,12 @@ public final class Leadership {
             try {
                 next = mostUpToDate(attempt);
             } catch (RegistryException e) {
-                LOG.info("leadership was not handed over: {}", e.getMessage());
+                LOG.info("leadership was not transferred: {}", e.getMessage());
                 return;
             }
             try {
                 Waits.await(replica.transferLeadership(next, attempt.remainingMs()), attempt);
-                LOG.info("{} leads now", next);
+                LOG.info("{} is now the leader", next);
                 return;
             } catch (RegistryException e) {
                 LOG.info("{} did not take over: {}", next, e.getMessage());

@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields that the messages of every read verb have: looked up once per verb, used on every call.
+ * The fields that the messages of every read RPC have: looked up once per RPC, used on every call.
  *
  * @param options  {@code read} of the request
  * @param readInfo {@code read_info} of the response
@@ -60,7 +60,7 @@ record ReadInfoFields(
     private static FieldDescriptor required(Descriptor message, String name) {
         FieldDescriptor field = message.findFieldByName(name);
         if (field == null) {
-            throw new IllegalStateException(message.getFullName() + " is of a read and has no " + name);
+            throw new IllegalStateException(message.getFullName() + " belongs to a read RPC but has no field " + name);
         }
         return field;
     }

@@ -98,8 +98,8 @@ class MemberRevocationCheckTest {
 
     @Test
     void version_growsWithWhatConcernsMembers_andWithNothingElse() {
-        AtomicInteger told = new AtomicInteger();
-        standing.onChange(told::incrementAndGet);
+        AtomicInteger reported = new AtomicInteger();
+        standing.onChange(reported::incrementAndGet);
         long before = standing.version();
 
         replica.apply(Peers.register("p-1"));
@@ -112,13 +112,13 @@ class MemberRevocationCheckTest {
         standing.replaced(9);
 
         assertThat(standing.version()).isEqualTo(before + 3);
-        assertThat(told).hasValue(3);
+        assertThat(reported).hasValue(3);
     }
 
     @Test
     void standingTrust_refusesWhoIsOut_inBothDirections() throws Exception {
-        StandingTrust trust =
-                new StandingTrust(TrustedCas.of(List.of(authority.root().certificate())), standing, outgoing);
+        RevocationTrustManager trust = new RevocationTrustManager(
+                TrustedCas.of(List.of(authority.root().certificate())), standing, outgoing);
         X509Certificate[] chain = {certificate("node-4", SERIAL)};
         trust.checkClientTrusted(chain, "UNKNOWN");
         trust.checkServerTrusted(chain, "UNKNOWN");
