@@ -12,7 +12,7 @@
 
   <name>MeshKit Registry</name>
   <description>A Raft-replicated registry for service meshes.</description>
-  <!-- Where it is published: whoever releases says it (docs/development.md). -->
+  <!-- Where it is published: the person who releases sets it (docs/development.md). -->
   <url>${release.home}</url>
   <licenses>
     <license>
@@ -67,7 +67,7 @@
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
 
     <!-- Tests: heap of one fork, and a hook for extra JVM flags (-Dtest.jvm.args=...). A test JVM lives for a minute or
-         two: the quick compiler alone, the plainest collector and, on Linux, large pages cost it the least processor time. -->
+         two: the quick compiler alone, the plainest collector and, on Linux, large pages cost it the least CPU time. -->
     <test.heap>1g</test.heap>
     <test.gc>-XX:+UseSerialGC</test.gc>
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m ${test.gc} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>

@@ -105,7 +105,7 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <!-- What whoever embeds this module has on the class path beside it: the tests of cli run others' programs so. -->
+            <!-- What an application that embeds this module has on the class path beside it: the tests of cli run others' programs so. -->
             <id>class-path-of-users</id>
             <phase>pre-integration-test</phase>
             <goals>

@@ -185,7 +185,7 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <!-- Only io.omnirelay.pki needs it: whoever issues certificates declares it. -->
+      <!-- Only io.omnirelay.pki needs it: a module that issues certificates declares it. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <optional>true</optional>

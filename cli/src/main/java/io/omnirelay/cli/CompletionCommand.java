@@ -34,7 +34,7 @@ final class CompletionCommand implements Callable<Integer> {
             case "zsh" -> streams.out().print("autoload -U +X compinit && compinit\n" + script);
             default ->
                 throw RegistryException.of(
-                        ErrorCode.INVALID_REQUEST, "no completion for '" + shell + "'", "Give bash or zsh.");
+                        ErrorCode.INVALID_REQUEST, "no completion for '" + shell + "'", "Specify bash or zsh.");
         }
         return 0;
     }

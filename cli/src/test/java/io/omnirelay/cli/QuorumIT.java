@@ -157,7 +157,7 @@ class QuorumIT {
                 "1s",
                 "--warmup",
                 "500ms",
-                "--calm-within",
+                "--idle-within",
                 "0",
                 "--watchers",
                 "20",
@@ -224,8 +224,7 @@ class QuorumIT {
         Cli.Result up = up();
         assertThat(up.exitCode()).isEqualTo(1);
         assertThat(up.err())
-                .contains(
-                        "node-3 exited with code 1", "belongs to cluster", "by node-1, node-2", "quorum up --data");
+                .contains("node-3 exited with code 1", "belongs to cluster", "by node-1, node-2", "quorum up --data");
         assertTwoServe("p-1");
         assertThat(cli.ok("quorum", "status")).contains("its last output", "belongs to cluster");
 

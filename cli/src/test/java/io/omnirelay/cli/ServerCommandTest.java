@@ -82,11 +82,11 @@ class ServerCommandTest {
 
             registry.on("ReloadSettings", q -> {
                 throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED, "the settings of node-1 were not reloaded: no", "mend the file");
+                        ErrorCode.PRECONDITION_FAILED, "the settings of node-1 were not reloaded: no", "fix the file");
             });
             Cli.Result refused = cli(registry).run("server", "reload");
             assertThat(refused.exitCode()).isEqualTo(6);
-            assertThat(refused.err()).contains("the settings of node-1 were not reloaded: no", "mend the file");
+            assertThat(refused.err()).contains("the settings of node-1 were not reloaded: no", "fix the file");
         }
     }
 }

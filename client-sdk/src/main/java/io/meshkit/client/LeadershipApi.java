@@ -48,7 +48,7 @@ public class LeadershipApi {
     /**
      * Campaigns, waits in the queue if another leads, and keeps the lease alive all the while.
      *
-     * @param onLost told once when the candidacy or the leadership is lost: stop acting as the leader. It may block, and
+     * @param onLost called once when the candidacy or the leadership is lost: stop acting as the leader. It may block, and
      *     campaign again
      * @return at once; {@link LeadershipHandle#elected()} completes as soon as the candidate leads: it watches the scope
      *     while it waits

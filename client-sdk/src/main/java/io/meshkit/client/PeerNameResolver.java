@@ -23,7 +23,7 @@ final class PeerNameResolver extends NameResolver {
     private final String zone;
     private @Nullable Informer<Peer> informer;
     private @Nullable PeerPicker picker;
-    private @Nullable List<String> told;
+    private @Nullable List<String> reported;
 
     PeerNameResolver(MeshKitClient client, String role, String region, String zone) {
         this.client = client;
@@ -55,10 +55,10 @@ final class PeerNameResolver extends NameResolver {
         List<String> addresses = picker.candidates().stream()
                 .flatMap(PeerNameResolver::addresses)
                 .toList();
-        if (addresses.equals(told)) {
+        if (addresses.equals(reported)) {
             return;
         }
-        told = addresses;
+        reported = addresses;
         List<EquivalentAddressGroup> groups =
                 addresses.stream().map(PeerNameResolver::group).toList();
         listener.onResult(ResolutionResult.newBuilder()

@@ -22,7 +22,7 @@ class CertificateKeeperTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
     private static final Duration LIFE = Duration.ofHours(10);
 
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
     private final Deque<Exception> failures = new ArrayDeque<>();
     private Instant now = START;
     private Instant issued = START;
@@ -54,12 +54,12 @@ class CertificateKeeperTest {
     private final CertificateKeeper.Listener listener = new CertificateKeeper.Listener() {
         @Override
         public void renewed(JoinedIdentity identity) {
-            told.add("renewed after " + Duration.between(START, now));
+            reported.add("renewed after " + Duration.between(START, now));
         }
 
         @Override
         public void failed(RegistryException why, boolean last) {
-            told.add(why.code() + (last ? ", the last" : ""));
+            reported.add(why.code() + (last ? ", the last" : ""));
         }
     };
 
@@ -99,7 +99,7 @@ class CertificateKeeperTest {
         try (CertificateKeeper keeper = start()) {
             runUntil(START.plus(Duration.ofHours(13)));
 
-            assertThat(told).containsExactly("renewed after PT6H", "renewed after PT12H");
+            assertThat(reported).containsExactly("renewed after PT6H", "renewed after PT12H");
         }
         assertThat(next).as("after the end").isNull();
     }
@@ -110,7 +110,7 @@ class CertificateKeeperTest {
         start();
         runUntil(START.plus(Duration.ofHours(8)));
 
-        assertThat(told).containsExactly("renewed after PT7H18M");
+        assertThat(reported).containsExactly("renewed after PT7H18M");
     }
 
     @Test
@@ -121,7 +121,7 @@ class CertificateKeeperTest {
         now = now.plus(Duration.ofHours(9));
         step();
 
-        assertThat(told).hasSize(1);
+        assertThat(reported).hasSize(1);
     }
 
     @Test
@@ -130,29 +130,29 @@ class CertificateKeeperTest {
         failures.add(new IOException("no space"));
         start();
         runUntil(START.plus(Duration.ofHours(6)));
-        assertThat(told).containsExactly("NO_QUORUM");
+        assertThat(reported).containsExactly("NO_QUORUM");
         assertThat(pause).isEqualTo(CertificateKeeper.PAUSE_MAX);
         now = START.plus(LIFE).minusSeconds(70);
         step();
-        assertThat(told).containsExactly("NO_QUORUM", "INTERNAL");
+        assertThat(reported).containsExactly("NO_QUORUM", "INTERNAL");
         assertThat(pause).isEqualTo(CertificateKeeper.PAUSE_MIN);
         step();
 
-        assertThat(told).hasSize(3);
-        assertThat(told.get(2)).startsWith("renewed");
+        assertThat(reported).hasSize(3);
+        assertThat(reported.get(2)).startsWith("renewed");
     }
 
     @Test
     void refusal_isTheEnd() {
         for (ErrorCode code : List.of(ErrorCode.UNAUTHENTICATED, ErrorCode.FORBIDDEN)) {
-            told.clear();
+            reported.clear();
             now = START;
             issued = START;
             failures.add(refusal(code));
             start();
             runUntil(START.plus(LIFE));
 
-            assertThat(told).containsExactly(code + ", the last");
+            assertThat(reported).containsExactly(code + ", the last");
             assertThat(next).isNull();
         }
     }

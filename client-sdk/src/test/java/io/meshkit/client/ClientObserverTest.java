@@ -42,7 +42,7 @@ class ClientObserverTest {
     @TempDir
     Path directory;
 
-    private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+    private final BlockingQueue<String> reported = new LinkedBlockingQueue<>();
     private FakeNode node;
     private MeshKitClient client;
 
@@ -52,7 +52,7 @@ class ClientObserverTest {
             if (own) {
                 return CallObserver.NONE;
             }
-            told.add("call " + method.getFullMethodName());
+            reported.add("call " + method.getFullMethodName());
             return new CallObserver() {
                 private int attempts;
 
@@ -63,7 +63,7 @@ class ClientObserverTest {
 
                 @Override
                 public void ended(CallReport report) {
-                    told.add(
+                    reported.add(
                             report.error() == null
                                     ? "answered"
                                     : "failed: " + report.error().getCode());
@@ -71,34 +71,34 @@ class ClientObserverTest {
 
                 @Override
                 public void cancelled() {
-                    told.add("cancelled");
+                    reported.add("cancelled");
                 }
             };
         }
 
         @Override
         public void watchStarted(String method) {
-            told.add("started " + method);
+            reported.add("started " + method);
         }
 
         @Override
         public void watchConnected(String method, boolean again) {
-            told.add("connected " + method + (again ? " again" : ""));
+            reported.add("connected " + method + (again ? " again" : ""));
         }
 
         @Override
         public void watchEnded(String method) {
-            told.add("ended " + method);
+            reported.add("ended " + method);
         }
 
         @Override
         public void leaseHeld(long id) {
-            told.add("held " + id);
+            reported.add("held " + id);
         }
 
         @Override
         public void leaseEnded(long id, boolean lost) {
-            told.add((lost ? "lost " : "let go ") + id);
+            reported.add((lost ? "lost " : "let go ") + id);
         }
     }
 
@@ -125,9 +125,9 @@ class ClientObserverTest {
         node.close();
     }
 
-    private void assertTold(String... events) throws InterruptedException {
+    private void assertReported(String... events) throws InterruptedException {
         for (String event : events) {
-            assertThat(told.poll(60, TimeUnit.SECONDS)).isEqualTo(event);
+            assertThat(reported.poll(60, TimeUnit.SECONDS)).isEqualTo(event);
         }
     }
 
@@ -141,7 +141,7 @@ class ClientObserverTest {
             return GetPeerResponse.getDefaultInstance();
         });
         client.peers().get("a");
-        assertTold("call meshkit.v1.PeerService/GetPeer", "answered");
+        assertReported("call meshkit.v1.PeerService/GetPeer", "answered");
         assertThat(node.headers())
                 .extracting(headers -> headers.get(TRACE))
                 .containsExactly("attempt 1 at node-1 by grpc", "attempt 2 at node-1 by grpc");
@@ -153,7 +153,7 @@ class ClientObserverTest {
             throw RegistryException.of(ErrorCode.NOT_FOUND, "no such peer", "");
         });
         assertThatThrownBy(() -> client.peers().get("a")).isInstanceOf(RegistryException.class);
-        assertTold("call meshkit.v1.PeerService/GetPeer", "failed: NOT_FOUND");
+        assertReported("call meshkit.v1.PeerService/GetPeer", "failed: NOT_FOUND");
     }
 
     @Test
@@ -166,7 +166,7 @@ class ClientObserverTest {
         CompletableFuture<Peer> peer = client.peers().getAsync("a");
         assertThat(asked.await(60, TimeUnit.SECONDS)).isTrue();
         peer.cancel(true);
-        assertTold("call meshkit.v1.PeerService/GetPeer", "cancelled");
+        assertReported("call meshkit.v1.PeerService/GetPeer", "cancelled");
     }
 
     @Test
@@ -183,9 +183,9 @@ class ClientObserverTest {
             }
         });
         Watch watch = client.watch(WatchPeersRequest.getDefaultInstance(), message -> {});
-        assertTold("started WatchPeers", "connected WatchPeers", "connected WatchPeers again");
+        assertReported("started WatchPeers", "connected WatchPeers", "connected WatchPeers again");
         watch.close();
-        assertTold("ended WatchPeers");
+        assertReported("ended WatchPeers");
     }
 
     @Test
@@ -199,13 +199,13 @@ class ClientObserverTest {
         });
         Duration ttl = Duration.ofMinutes(5);
         client.leases().keepAlive(1, ttl, System.nanoTime(), reason -> {}).close();
-        assertTold("held 1", "let go 1");
+        assertReported("held 1", "let go 1");
         LeaseHandle due = client.leases().keepAlive(2, ttl, System.nanoTime() - ttl.toNanos() / 2, reason -> {});
-        assertTold("held 2", "lost 2");
+        assertReported("held 2", "lost 2");
         due.close();
         var unused = client.leases().keepAlive(3, ttl, System.nanoTime(), reason -> {});
         client.close();
-        assertTold("held 3", "let go 3");
-        assertThat(List.copyOf(told)).isEmpty();
+        assertReported("held 3", "let go 3");
+        assertThat(List.copyOf(reported)).isEmpty();
     }
 }

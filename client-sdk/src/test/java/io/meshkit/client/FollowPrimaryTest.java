@@ -215,7 +215,8 @@ class FollowPrimaryTest {
         eu.feed.cut();
         us.believe(us, 22, true);
 
-        assertThat(log.await("SYNCED@1").told()).endsWith("resync POSITION_UNKNOWN", "OPENED@1", "STATE@1", "SYNCED@1");
+        assertThat(log.await("SYNCED@1").reported())
+                .endsWith("resync POSITION_UNKNOWN", "OPENED@1", "STATE@1", "SYNCED@1");
         assertThat(strict.awaitFailure().code()).isEqualTo(ErrorCode.COMPACTED);
     }
 

@@ -31,12 +31,12 @@ class InformerTest {
 
     private static TestTls tls;
     private final FakeFeed feed = new FakeFeed();
-    private final Told told = new Told();
+    private final Notifications reported = new Notifications();
     private FakeNode node;
     private MeshKitClient client;
 
     /** What a handler receives. */
-    private static final class Told implements InformerHandler<Peer> {
+    private static final class Notifications implements InformerHandler<Peer> {
         private final List<String> lines = new ArrayList<>();
 
         private synchronized void line(String line) {
@@ -105,7 +105,7 @@ class InformerTest {
     }
 
     private InformerBuilder<Peer> builder() {
-        return Informer.peers(client, PEERS).handler(told).index("role", peer -> List.of(peer.getRole()));
+        return Informer.peers(client, PEERS).handler(reported).index("role", peer -> List.of(peer.getRole()));
     }
 
     @Test
@@ -119,7 +119,7 @@ class InformerTest {
             assertThat(informer.list()).extracting(Peer::getId).containsExactly("a", "b");
             feed.put("b", "gateway");
             feed.delete("a");
-            told.await("-a=gateway");
+            reported.await("-a=gateway");
             assertThat(informer.get("a")).isEmpty();
             assertThat(informer.get("b"))
                     .hasValueSatisfying(peer -> assertThat(peer.getRole()).isEqualTo("gateway"));
@@ -137,7 +137,7 @@ class InformerTest {
             assertThat(informer.isStale()).isTrue();
             assertThat(informer.size()).isEqualTo(1);
         }
-        assertThat(told.await("closed "))
+        assertThat(reported.await("closed "))
                 .containsExactly("+a=gateway", "+b=edge", "synced@2", "*b=edge>gateway", "-a=gateway", "closed ");
     }
 
@@ -147,7 +147,7 @@ class InformerTest {
         feed.put("b", "1");
         feed.put("c", "1");
         Informer<Peer> informer = builder().start();
-        told.await("synced@3");
+        reported.await("synced@3");
         feed.mute(true);
         feed.put("b", "2");
         feed.delete("c");
@@ -159,7 +159,7 @@ class InformerTest {
         feed.mute(false);
         feed.cutStates(2);
         feed.cut();
-        assertThat(told.await("synced@6"))
+        assertThat(reported.await("synced@6"))
                 .containsExactly(
                         "+a=1",
                         "+b=1",
@@ -182,7 +182,7 @@ class InformerTest {
         InformerBuilder<Peer> builder = builder().staleAfter(Duration.ofSeconds(30));
         Informer<Peer> informer = new Informer<>(builder, listener -> client.watch(PEERS, listener), clock::get);
         assertThat(informer.isStale()).isEqualTo(!informer.hasSynced());
-        told.await("synced@1");
+        reported.await("synced@1");
         assertThat(informer.isStale()).isFalse();
         node.stop();
         clock.addAndGet(Duration.ofSeconds(31).toNanos());
@@ -192,7 +192,7 @@ class InformerTest {
         node.start();
         feed.awaitStreams(1);
         feed.put("b", "1");
-        told.await("+b=1");
+        reported.await("+b=1");
         assertThat(informer.isStale()).isFalse();
     }
 
@@ -201,9 +201,9 @@ class InformerTest {
         feed.put("a", "1");
         feed.put("b", "1");
         Informer<Peer> informer = builder().recordsMax(2).start();
-        told.await("synced@2");
+        reported.await("synced@2");
         feed.put("c", "1");
-        told.await("closed LIMIT_EXCEEDED");
+        reported.await("closed LIMIT_EXCEEDED");
         assertThat(informer.failure())
                 .hasValueSatisfying(failure -> assertThat(failure).hasMessageContaining("2 records (recordsMax)"));
         assertThat(informer.list()).extracting(Peer::getId).containsExactly("a", "b");

@@ -47,7 +47,7 @@ class ServiceRegistrationTest {
     }
 
     /** What a process is notified of. */
-    private static final class Told implements ServiceRegistration.Listener {
+    private static final class Notifications implements ServiceRegistration.Listener {
         private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
 
         @Override
@@ -77,13 +77,13 @@ class ServiceRegistrationTest {
 
     @Test
     void lostLease_isTakenAgain() throws Exception {
-        Told told = new Told();
-        try (ServiceRegistration registration = ServiceRegistration.start(client, peer("orders"), TTL, told)) {
+        Notifications reported = new Notifications();
+        try (ServiceRegistration registration = ServiceRegistration.start(client, peer("orders"), TTL, reported)) {
             assertThat(registration.awaitRegistered(Duration.ofSeconds(30))).isTrue();
-            assertThat(told.events.take()).isEqualTo("registered orders");
+            assertThat(reported.events.take()).isEqualTo("registered orders");
             node.endLeases();
-            assertThat(told.events.take()).isEqualTo("lost");
-            assertThat(told.events.take()).isEqualTo("registered orders");
+            assertThat(reported.events.take()).isEqualTo("lost");
+            assertThat(reported.events.take()).isEqualTo("registered orders");
             assertThat(node.peer("orders-1").getStatus()).isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
         }
         assertThat(node.peer("orders-1").getStatus()).isEqualTo(PeerStatus.PEER_STATUS_LEFT);
@@ -92,8 +92,8 @@ class ServiceRegistrationTest {
     /** A rolling update: the new process starts before the old one has ended. */
     @Test
     void nextProcess_replacesThis_andIsLeftInPeace() throws Exception {
-        Told old = new Told();
-        Told next = new Told();
+        Notifications old = new Notifications();
+        Notifications next = new Notifications();
         ServiceRegistration before = ServiceRegistration.start(client, peer("v1"), TTL, old);
         assertThat(old.events.take()).isEqualTo("registered v1");
         try (ServiceRegistration after = ServiceRegistration.start(client, peer("v2"), TTL, next)) {
@@ -108,17 +108,17 @@ class ServiceRegistrationTest {
 
     @Test
     void update_changesTheDescription_andKeepsWhatOthersHaveLabelled() throws Exception {
-        Told told = new Told();
+        Notifications reported = new Notifications();
         try (ServiceRegistration registration = ServiceRegistration.start(
                 client,
                 peer("v1").toBuilder()
                         .setMeta(RecordMeta.newBuilder().putLabels("tier", "1"))
                         .build(),
                 TTL,
-                told)) {
-            assertThat(told.events.take()).isEqualTo("registered v1");
+                reported)) {
+            assertThat(reported.events.take()).isEqualTo("registered v1");
             registration.update(peer("v2"));
-            assertThat(told.events.take()).isEqualTo("registered v2");
+            assertThat(reported.events.take()).isEqualTo("registered v2");
             assertThat(node.peer("orders-1").getMeta().getLabelsMap()).containsEntry("tier", "1");
         }
     }
@@ -137,13 +137,13 @@ class ServiceRegistrationTest {
         Peer earlier = client.peers()
                 .register(peer("v1"), TTL, MutationOptions.getDefaultInstance())
                 .getPeer();
-        Told told = new Told();
-        try (ServiceRegistration registration = ServiceRegistration.start(client, peer("v2"), TTL, told)) {
-            assertThat(told.events.take()).isEqualTo("registered v2");
+        Notifications reported = new Notifications();
+        try (ServiceRegistration registration = ServiceRegistration.start(client, peer("v2"), TTL, reported)) {
+            assertThat(reported.events.take()).isEqualTo("registered v2");
             node.goBackTo(earlier);
 
-            assertThat(told.events.take()).isEqualTo("lost");
-            assertThat(told.events.take()).isEqualTo("registered v2");
+            assertThat(reported.events.take()).isEqualTo("lost");
+            assertThat(reported.events.take()).isEqualTo("registered v2");
         }
     }
 }

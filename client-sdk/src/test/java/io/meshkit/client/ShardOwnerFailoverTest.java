@@ -43,7 +43,7 @@ class ShardOwnerFailoverTest {
         assign("a");
         failOverTo(registry.shard("1"));
 
-        assertThat(a.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1");
         assertThat(a.given.get(0).isOwned()).isTrue();
     }
 
@@ -52,7 +52,7 @@ class ShardOwnerFailoverTest {
         failOverTo(assign("a"));
 
         assertThat(registry.shard("1").getHolder().getNodeId()).isEqualTo("a");
-        assertThat(a.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1");
     }
 
     @Test
@@ -60,8 +60,8 @@ class ShardOwnerFailoverTest {
         assign("a");
         failOverTo(assign("b"));
 
-        assertThat(b.told).containsExactly("+1", "lost 1", "+1");
-        assertThat(a.told).containsExactly("+1", "-1");
+        assertThat(b.reported).containsExactly("+1", "lost 1", "+1");
+        assertThat(a.reported).containsExactly("+1", "-1");
         assertThat(registry.shard("1").getHolder().getNodeId()).isEqualTo("b");
     }
 
@@ -72,7 +72,7 @@ class ShardOwnerFailoverTest {
         a.releasesAtOnce = false;
         failOverTo(before);
 
-        assertThat(a.told).endsWith("lost 1");
+        assertThat(a.reported).endsWith("lost 1");
         assertThat(a.given.get(0).isOwned()).isFalse();
     }
 
@@ -85,7 +85,7 @@ class ShardOwnerFailoverTest {
         b.kill();
         failOverTo(held);
 
-        assertThat(a.told).containsExactly("+1", "-1", "+1");
+        assertThat(a.reported).containsExactly("+1", "-1", "+1");
         assertThat(a.given.get(1).epoch()).isGreaterThan(held.getHolder().getEpoch());
     }
 }

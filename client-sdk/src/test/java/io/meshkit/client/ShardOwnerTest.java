@@ -45,7 +45,7 @@ class ShardOwnerTest {
         ShardOwner owner = own(a);
         assign("b", "3");
         assign("a", "4");
-        assertThat(a.told).containsExactly("+1", "+2", "+4");
+        assertThat(a.reported).containsExactly("+1", "+2", "+4");
         assertThat(owner.state()).isEqualTo(ShardOwner.State.WORKING);
         assertThat(owner.shards()).extracting(OwnedShard::id).containsExactly("1", "2", "4");
         assertThat(owner.shard("3")).isEmpty();
@@ -76,11 +76,11 @@ class ShardOwnerTest {
         a.releasesAtOnce = false;
         OwnedShard before = a.given.get(0);
         assign("b", "1", "2", "3");
-        assertThat(a.told).endsWith("-1", "-2", "-3");
-        assertThat(b.told).isEmpty();
+        assertThat(a.reported).endsWith("-1", "-2", "-3");
+        assertThat(b.reported).isEmpty();
         a.letting.get("2").complete(null);
         world.pass(MOMENT);
-        assertThat(b.told).containsExactly("+2");
+        assertThat(b.reported).containsExactly("+2");
         assertThat(before.isOwned()).isTrue();
         a.letting.get("1").complete(null);
         assertThat(before.isOwned()).isFalse();
@@ -88,7 +88,7 @@ class ShardOwnerTest {
                 .isInstanceOf(RegistryException.class)
                 .hasMessageContaining("orders/1");
         world.pass(MOMENT);
-        assertThat(b.told).containsExactly("+2", "+1");
+        assertThat(b.reported).containsExactly("+2", "+1");
         assertThat(b.given.get(1).epoch()).isGreaterThan(before.epoch());
     }
 
@@ -99,10 +99,10 @@ class ShardOwnerTest {
         a.releasesAtOnce = false;
         assign("b", "1");
         assign("a", "1");
-        assertThat(a.told).containsExactly("+1", "-1");
+        assertThat(a.reported).containsExactly("+1", "-1");
         a.letting.get("1").complete(null);
         world.pass(MOMENT);
-        assertThat(a.told).containsExactly("+1", "-1", "+1");
+        assertThat(a.reported).containsExactly("+1", "-1", "+1");
     }
 
     @Test
@@ -122,7 +122,7 @@ class ShardOwnerTest {
                         .setStatus(ShardStatus.SHARD_STATUS_ACTIVE)
                         .build());
         world.pass(MOMENT);
-        assertThat(a.told).containsExactly("+1", "-1", "+1");
+        assertThat(a.reported).containsExactly("+1", "-1", "+1");
     }
 
     @Test
@@ -131,10 +131,10 @@ class ShardOwnerTest {
         a.answersArrive = false;
         assign("a", "1");
         assertThat(registry.isHeld(registry.shard("1"))).isTrue();
-        assertThat(a.told).isEmpty();
+        assertThat(a.reported).isEmpty();
         a.answersArrive = true;
         world.pass(TTL.multipliedBy(3));
-        assertThat(a.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1");
         assertThat(a.requests.stream()
                         .filter(ClaimShardsRequest.class::isInstance)
                         .map(request ->
@@ -168,7 +168,7 @@ class ShardOwnerTest {
                                 .setEpoch(7))
                         .build());
         world.pass(MOMENT);
-        assertThat(a.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1");
         assertThat(a.given.get(0).epoch()).isEqualTo(7);
     }
 
@@ -178,8 +178,8 @@ class ShardOwnerTest {
         ShardOwner owner = own(a);
         registry.endLease(registry.worker("a").getLease().getId());
         world.pass(TTL);
-        assertThat(a.told.subList(0, 4)).containsExactlyInAnyOrder("+1", "+2", "lost 1", "lost 2");
-        assertThat(a.told.subList(4, a.told.size())).containsExactlyInAnyOrder("+1", "+2");
+        assertThat(a.reported.subList(0, 4)).containsExactlyInAnyOrder("+1", "+2", "lost 1", "lost 2");
+        assertThat(a.reported.subList(4, a.reported.size())).containsExactlyInAnyOrder("+1", "+2");
         assertThat(a.given.get(2).epoch()).isGreaterThan(a.given.get(0).epoch());
         assertThat(a.given.get(0).isOwned()).isFalse();
         assertThat(owner.state()).isEqualTo(ShardOwner.State.WORKING);
@@ -192,11 +192,11 @@ class ShardOwnerTest {
         own(a);
         a.connected = false;
         world.pass(TTL.dividedBy(3).multipliedBy(2).plus(TTL.dividedBy(20)));
-        assertThat(a.told).containsExactly("+1", "lost 1");
+        assertThat(a.reported).containsExactly("+1", "lost 1");
         assertThat(registry.isHeld(registry.shard("1"))).isTrue();
         a.connected = true;
         world.pass(TTL);
-        assertThat(a.told).containsExactly("+1", "lost 1", "+1");
+        assertThat(a.reported).containsExactly("+1", "lost 1", "+1");
         assertThat(a.requests.stream().filter(RegisterWorkerRequest.class::isInstance))
                 .as("its lease was alive still")
                 .hasSize(1);
@@ -216,12 +216,12 @@ class ShardOwnerTest {
         assertThat(registry.isHeld(registry.shard("1"))).isTrue();
         world.pass(Duration.ofMinutes(1));
         assign("b", "1");
-        assertThat(b.told).containsExactly("+1");
+        assertThat(b.reported).containsExactly("+1");
         a.resume();
-        assertThat(a.told).containsExactly("+1", "lost 1");
+        assertThat(a.reported).containsExactly("+1", "lost 1");
         assertThat(shard.isOwned()).isFalse();
         assign("a", "1");
-        assertThat(a.told).containsExactly("+1", "lost 1", "+1");
+        assertThat(a.reported).containsExactly("+1", "lost 1", "+1");
     }
 
     @Test
@@ -232,11 +232,11 @@ class ShardOwnerTest {
         assign("b", "1");
         a.connected = false;
         world.pass(TTL);
-        assertThat(a.told).containsExactly("+1", "-1", "lost 1");
+        assertThat(a.reported).containsExactly("+1", "-1", "lost 1");
         a.letting.get("1").complete(null);
         a.connected = true;
         world.pass(TTL);
-        assertThat(a.told).hasSize(3);
+        assertThat(a.reported).hasSize(3);
     }
 
     @Test
@@ -244,12 +244,12 @@ class ShardOwnerTest {
         a.refuses = "2";
         assign("a", "1", "2", "3");
         ShardOwner owner = own(a);
-        assertThat(a.told).containsExactly("+1", "!2", "+3");
+        assertThat(a.reported).containsExactly("+1", "!2", "+3");
         assertThat(registry.isHeld(registry.shard("2"))).isFalse();
         assertThat(owner.shards()).extracting(OwnedShard::id).containsExactly("1", "3");
         a.refuses = "";
         world.pass(Duration.ofSeconds(2));
-        assertThat(a.told).containsExactly("+1", "!2", "+3", "+2");
+        assertThat(a.reported).containsExactly("+1", "!2", "+3", "+2");
     }
 
     @Test
@@ -262,10 +262,10 @@ class ShardOwnerTest {
         a.letting.get("1").completeExceptionally(new IllegalStateException("as the test says"));
         a.releasesAtOnce = true;
         world.pass(MOMENT);
-        assertThat(b.told).isEmpty();
+        assertThat(b.reported).isEmpty();
         world.pass(Duration.ofSeconds(2));
-        assertThat(a.told).containsExactly("+1", "-1", "-1");
-        assertThat(b.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1", "-1", "-1");
+        assertThat(b.reported).containsExactly("+1");
     }
 
     @Test
@@ -276,8 +276,8 @@ class ShardOwnerTest {
         registry.assign("1", "b");
         a.resync();
         world.pass(MOMENT);
-        assertThat(a.told).containsExactly("+1", "+2", "-1");
-        assertThat(b.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1", "+2", "-1");
+        assertThat(b.reported).containsExactly("+1");
     }
 
     @Test
@@ -292,8 +292,8 @@ class ShardOwnerTest {
         assign("b", "1");
         assertThat(owner.shards()).extracting(OwnedShard::id).containsExactly("2");
         assign("b", "2");
-        assertThat(a.told).containsExactly("+1", "+2", "-1", "-2", "ended");
-        assertThat(b.told).containsExactly("+1", "+2");
+        assertThat(a.reported).containsExactly("+1", "+2", "-1", "-2", "ended");
+        assertThat(b.reported).containsExactly("+1", "+2");
         assertThat(registry.worker("a")).isNull();
         assertThat(owner.awaitClosed(Duration.ZERO)).isTrue();
         assertThat(owner.state()).isEqualTo(ShardOwner.State.CLOSED);
@@ -306,7 +306,7 @@ class ShardOwnerTest {
         own(b);
         owner.startClosing();
         world.pass(Duration.ofSeconds(5));
-        assertThat(a.told).containsExactly("+1", "-1", "ended");
+        assertThat(a.reported).containsExactly("+1", "-1", "ended");
         assertThat(registry.worker("a")).isNull();
     }
 
@@ -315,7 +315,7 @@ class ShardOwnerTest {
         assign("a", "1");
         own(a).startClosing();
         world.pass(MOMENT);
-        assertThat(a.told).containsExactly("+1", "-1", "ended");
+        assertThat(a.reported).containsExactly("+1", "-1", "ended");
     }
 
     @Test
@@ -340,7 +340,7 @@ class ShardOwnerTest {
         a.connected = false;
         owner.startClosing();
         world.pass(Duration.ofSeconds(7));
-        assertThat(a.told).containsExactly("+1", "-1", "ended");
+        assertThat(a.reported).containsExactly("+1", "-1", "ended");
     }
 
     @Test
@@ -348,7 +348,7 @@ class ShardOwnerTest {
         assign("a", "1");
         ShardOwner owner = own(a);
         owner.abandon();
-        assertThat(a.told).containsExactly("+1", "lost 1");
+        assertThat(a.reported).containsExactly("+1", "lost 1");
         assertThat(owner.shards()).isEmpty();
         assertThat(owner.state()).isEqualTo(ShardOwner.State.CLOSED);
     }
@@ -362,7 +362,7 @@ class ShardOwnerTest {
         ShardOwner owner = own(next);
         assertThat(owner.state()).isEqualTo(ShardOwner.State.REGISTERING);
         world.pass(TTL.plusSeconds(1));
-        assertThat(next.told).containsExactly("+1");
+        assertThat(next.reported).containsExactly("+1");
     }
 
     @Test
@@ -373,9 +373,9 @@ class ShardOwnerTest {
         own(next);
         a.replaced = true;
         world.pass(Duration.ofSeconds(2));
-        assertThat(a.told).containsExactly("+1", "-1", "ended");
+        assertThat(a.reported).containsExactly("+1", "-1", "ended");
         assertThat(owner.state()).isEqualTo(ShardOwner.State.REPLACED);
-        assertThat(next.told).containsExactly("+1");
+        assertThat(next.reported).containsExactly("+1");
     }
 
     @Test
@@ -397,7 +397,7 @@ class ShardOwnerTest {
         assign("a", "1");
 
         assertThat(owner.state()).isEqualTo(ShardOwner.State.WORKING);
-        assertThat(a.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1");
     }
 
     @Test
@@ -422,7 +422,7 @@ class ShardOwnerTest {
                 .extracting(OwnedShard::record)
                 .extracting(Shard::getCapacityHint)
                 .isEqualTo(List.of(3.0));
-        assertThat(a.told).containsExactly("+1");
+        assertThat(a.reported).containsExactly("+1");
     }
 
     @Test
@@ -434,7 +434,7 @@ class ShardOwnerTest {
         assign("b", "1");
         a.kill();
         world.pass(TTL.plusSeconds(1));
-        assertThat(b.told).containsExactly("+1");
+        assertThat(b.reported).containsExactly("+1");
     }
 
     @Test
@@ -450,7 +450,7 @@ class ShardOwnerTest {
         assign("a", "3");
         world.pass(Duration.ofMinutes(10));
         assertThat(never).isNotDone();
-        assertThat(a.told).containsExactly("+1", "+2", "-1", "-2", "+3");
-        assertThat(b.told).containsExactly("+2");
+        assertThat(a.reported).containsExactly("+1", "+2", "-1", "-2", "+3");
+        assertThat(b.reported).containsExactly("+2");
     }
 }

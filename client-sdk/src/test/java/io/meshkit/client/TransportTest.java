@@ -51,7 +51,7 @@ class TransportTest {
 
     private static TestTls tls;
     private final List<AutoCloseable> opened = new ArrayList<>();
-    private final List<DowngradeEvent> told = new CopyOnWriteArrayList<>();
+    private final List<DowngradeEvent> reported = new CopyOnWriteArrayList<>();
 
     @BeforeAll
     static void makeCertificates() throws Exception {
@@ -88,7 +88,7 @@ class TransportTest {
                 .endpoint(endpoint)
                 .ca(tls.ca())
                 .transport(mode)
-                .onDowngrade(told::add)
+                .onDowngrade(reported::add)
                 .build());
     }
 
@@ -112,7 +112,7 @@ class TransportTest {
     private MeshKitClient overHttp3(WholeNode node, Endpoint endpoint) {
         while (true) {
             node.reasons.clear();
-            told.clear();
+            reported.clear();
             MeshKitClient client = client(TransportMode.AUTO, endpoint);
             Negotiated negotiated = getOnce(client);
             if (!wasSlow(negotiated)) {
@@ -139,7 +139,7 @@ class TransportTest {
         Negotiated negotiated;
         do {
             node.reasons.clear();
-            told.clear();
+            reported.clear();
             client = client(mode, node.endpoint());
             negotiated = getOnce(client);
         } while (wasSlow(negotiated));
@@ -150,7 +150,7 @@ class TransportTest {
         assertThat(stats.current()).isEqualTo(expected);
         assertThat(stats.calls()).containsOnlyKeys(expected).containsEntry(expected, 1L);
         assertThat(stats.downgrades()).isEmpty();
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
     }
 
     @Test
@@ -161,9 +161,9 @@ class TransportTest {
         assertThat(negotiated.transport()).isEqualTo(TransportKind.HTTP2);
         assertThat(negotiated.downgrade()).isNotNull();
         assertThat(negotiated.downgrade().reason()).isEqualTo(DowngradeReason.REFUSED);
-        assertThat(told).containsExactly(negotiated.downgrade());
+        assertThat(reported).containsExactly(negotiated.downgrade());
         assertThat(node.reasons).containsExactly("refused");
-        assertThat(client.transportStats().recent()).isEqualTo(told);
+        assertThat(client.transportStats().recent()).isEqualTo(reported);
         assertThat(client.transportStats().downgrades()).containsEntry(DowngradeReason.REFUSED, 1L);
         Await.every(20)
                 .until(() -> getOnce(client).transport() == TransportKind.HTTP2
@@ -186,7 +186,7 @@ class TransportTest {
         MeshKitClient client = client(TransportMode.AUTO, node.through(gate));
         Reply<GetPeerResponse> reply = client.exchange(GET, GET_A, ONCE);
         assertThat(reply.negotiated().transport()).isEqualTo(TransportKind.HTTP2);
-        assertThat(told).singleElement().satisfies(event -> {
+        assertThat(reported).singleElement().satisfies(event -> {
             assertThat(event.node()).isEqualTo("node-1");
             assertThat(event.from()).isEqualTo(TransportKind.HTTP3);
             assertThat(event.to()).isEqualTo(TransportKind.HTTP2);
@@ -198,7 +198,7 @@ class TransportTest {
         gate.shut(false);
         untilHttp3(client);
         assertThat(stats(client).upgrades()).isEqualTo(1);
-        assertThat(told).hasSize(1);
+        assertThat(reported).hasSize(1);
     }
 
     @Test
@@ -211,7 +211,7 @@ class TransportTest {
                 client.exchange(CORDON, CORDON_A, CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(30)));
         assertThat(reply.negotiated().transport()).isEqualTo(TransportKind.HTTP2);
         assertThat(node.cordons).containsExactly(reply.info().requestId());
-        assertThat(told).extracting(DowngradeEvent::reason).containsExactly(DowngradeReason.QUIC_BLOCKED);
+        assertThat(reported).extracting(DowngradeEvent::reason).containsExactly(DowngradeReason.QUIC_BLOCKED);
         gate.shut(false);
         untilHttp3(client);
     }
@@ -249,14 +249,14 @@ class TransportTest {
                 .endpoint(node.endpoint())
                 .ca(TestTls.create(other).ca())
                 .transport(mode)
-                .onDowngrade(told::add)
+                .onDowngrade(reported::add)
                 .build());
         for (int i = 0; i < 2; i++) {
             RegistryException thrown = catchThrowableOfType(RegistryException.class, () -> getOnce(client));
             assertThat(thrown.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
             assertThat(thrown).hasMessageContaining("TLS");
         }
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         assertThat(stats(client).calls()).hasSize(1);
     }
 
@@ -267,7 +267,7 @@ class TransportTest {
         node.stop(Duration.ZERO);
         RegistryException thrown = catchThrowableOfType(RegistryException.class, () -> getOnce(client));
         assertThat(thrown.code()).isEqualTo(ErrorCode.NO_QUORUM);
-        assertThat(told).isEmpty();
+        assertThat(reported).isEmpty();
         node.start(true);
         Negotiated negotiated = get(client);
         assertThat(wasSlow(negotiated) || negotiated.transport() == TransportKind.HTTP3)
@@ -314,7 +314,7 @@ class TransportTest {
         Negotiated negotiated = getOnce(client(TransportMode.AUTO, endpoint));
         assertThat(negotiated.transport()).isEqualTo(TransportKind.GRPC);
         assertThat(negotiated.downgrade().reason()).isEqualTo(DowngradeReason.POLICY);
-        assertThat(told).hasSize(1);
+        assertThat(reported).hasSize(1);
         for (TransportMode mode : List.of(TransportMode.HTTP3, TransportMode.HTTP2)) {
             RegistryException thrown = catchThrowableOfType(RegistryException.class, () -> client(mode, endpoint));
             assertThat(thrown.code()).isEqualTo(ErrorCode.INVALID_REQUEST);

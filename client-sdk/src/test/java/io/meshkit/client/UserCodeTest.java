@@ -109,28 +109,28 @@ class UserCodeTest {
     /** The natural place to campaign again. */
     @Test
     void lostLeadership_campaignsAgainFromTheListener() throws Exception {
-        BlockingQueue<String> told = new LinkedBlockingQueue<>();
+        BlockingQueue<String> reported = new LinkedBlockingQueue<>();
         node.on(
                 LeadershipServiceGrpc.getCampaignMethod(),
                 q -> CampaignResponse.newBuilder()
                         .setElected(true)
                         .setFencingToken(1)
-                        .setLeaseId(told.size() + 1L)
+                        .setLeaseId(reported.size() + 1L)
                         .build());
         node.on(LeaseServiceGrpc.getKeepAliveMethod(), UserCodeTest::ended);
-        campaign(told, 3);
+        campaign(reported, 3);
         for (int i = 0; i < 3; i++) {
-            assertThat(told.poll(30, TimeUnit.SECONDS)).contains("has expired or was revoked");
+            assertThat(reported.poll(30, TimeUnit.SECONDS)).contains("has expired or was revoked");
         }
         assertThat(client.peers().get("a").getId()).isEqualTo("a");
     }
 
-    private void campaign(BlockingQueue<String> told, int times) {
+    private void campaign(BlockingQueue<String> reported, int times) {
         // Long enough that the first keep-alive is answered before the TTL passes, also on a busy machine.
         client.leadership("s").campaign("me", Duration.ofSeconds(6), why -> {
-            told.add(why);
+            reported.add(why);
             if (times > 1) {
-                campaign(told, times - 1);
+                campaign(reported, times - 1);
             }
             block();
         });

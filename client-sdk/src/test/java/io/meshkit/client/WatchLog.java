@@ -10,20 +10,20 @@ import org.jspecify.annotations.Nullable;
 /** Writes down what a watch delivers. */
 final class WatchLog implements WatchListener {
     private final List<WatchResponse> messages = new ArrayList<>();
-    private final List<String> told = new ArrayList<>();
+    private final List<String> reported = new ArrayList<>();
     private int closings;
     private @Nullable RegistryException failure;
 
     @Override
     public synchronized void onMessage(WatchResponse message) {
         messages.add(message);
-        told.add(message.getEventCase() + "@" + message.getRevision());
+        reported.add(message.getEventCase() + "@" + message.getRevision());
         notifyAll();
     }
 
     @Override
     public synchronized void onResync(ResyncReason reason, String detail) {
-        told.add("resync " + reason);
+        reported.add("resync " + reason);
         notifyAll();
     }
 
@@ -35,8 +35,8 @@ final class WatchLog implements WatchListener {
     }
 
     /** In order; bookmarks, too. */
-    synchronized List<String> told() {
-        return List.copyOf(told);
+    synchronized List<String> reported() {
+        return List.copyOf(reported);
     }
 
     synchronized List<Long> changes() {
@@ -55,7 +55,7 @@ final class WatchLog implements WatchListener {
     }
 
     WatchLog await(String last) throws InterruptedException {
-        return await(log -> log.told.contains(last));
+        return await(log -> log.reported.contains(last));
     }
 
     synchronized int closings() {

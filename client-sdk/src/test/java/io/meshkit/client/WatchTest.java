@@ -47,7 +47,8 @@ class WatchTest extends WatchedNodes {
         feed.delete("a");
         feed.bookmark();
         log.await("BOOKMARK@3");
-        assertThat(log.told()).containsExactly("OPENED@2", "STATE@2", "STATE@2", "SYNCED@2", "CHANGE@3", "BOOKMARK@3");
+        assertThat(log.reported())
+                .containsExactly("OPENED@2", "STATE@2", "STATE@2", "SYNCED@2", "CHANGE@3", "BOOKMARK@3");
         assertThat(watch.revision()).isEqualTo(3);
         assertThat(watch.resumeToken()).isEqualTo("t3");
     }
@@ -66,7 +67,7 @@ class WatchTest extends WatchedNodes {
         log.await("CHANGE@2");
         assertThat(feed.awaitStreams(1).get(0).node()).isNotSameAs(serving);
         serving.start();
-        assertThat(log.told()).containsExactly("OPENED@0", "SYNCED@0", "CHANGE@1", "CHANGE@2");
+        assertThat(log.reported()).containsExactly("OPENED@0", "SYNCED@0", "CHANGE@1", "CHANGE@2");
     }
 
     @Test
@@ -90,7 +91,7 @@ class WatchTest extends WatchedNodes {
         feed.put("a", "gateway");
         node.start();
         log.await("CHANGE@1");
-        assertThat(log.told()).containsExactly("OPENED@0", "SYNCED@0", "CHANGE@1");
+        assertThat(log.reported()).containsExactly("OPENED@0", "SYNCED@0", "CHANGE@1");
     }
 
     @Test
@@ -107,7 +108,7 @@ class WatchTest extends WatchedNodes {
         log.await("CHANGE@200");
         assertThat(log.changes())
                 .isEqualTo(LongStream.rangeClosed(1, 200).boxed().toList());
-        assertThat(log.told()).hasSize(202).startsWith("OPENED@0", "SYNCED@0");
+        assertThat(log.reported()).hasSize(202).startsWith("OPENED@0", "SYNCED@0");
     }
 
     @Test
@@ -171,7 +172,7 @@ class WatchTest extends WatchedNodes {
         });
         client(skipping).watch(from(WatchOptions.newBuilder().setStart(WatchStart.WATCH_START_NOW)), log);
         log.await("CHANGE@6");
-        assertThat(log.told()).containsExactly("OPENED@5", "CHANGE@6");
+        assertThat(log.reported()).containsExactly("OPENED@5", "CHANGE@6");
         assertThat(calls).hasValue(3);
     }
 
@@ -187,7 +188,7 @@ class WatchTest extends WatchedNodes {
         feed.mute(false);
         feed.cut();
         log.await("SYNCED@3");
-        assertThat(log.told())
+        assertThat(log.reported())
                 .containsExactly(
                         "OPENED@1",
                         "STATE@1",
@@ -222,7 +223,7 @@ class WatchTest extends WatchedNodes {
         feed.cutStates(2);
         client(node("node-1")).watch(PEERS, log);
         log.await("SYNCED@2");
-        assertThat(log.told())
+        assertThat(log.reported())
                 .containsExactly(
                         "OPENED@2",
                         "STATE@2",
@@ -247,8 +248,8 @@ class WatchTest extends WatchedNodes {
                 .build());
         log.await("CHANGE@7");
         feed.cut();
-        log.await(l -> l.told().size() == 6);
-        assertThat(log.told())
+        log.await(l -> l.reported().size() == 6);
+        assertThat(log.reported())
                 .containsExactly("OPENED@0", "SYNCED@0", "CHANGE@7", "resync POSITION_UNKNOWN", "OPENED@0", "SYNCED@0");
     }
 
@@ -271,7 +272,7 @@ class WatchTest extends WatchedNodes {
                 .build();
         client(node).watch(local, log);
         log.await("OPENED@6");
-        assertThat(log.told()).containsExactly("OPENED@5", "resync STATE_CUT", "OPENED@6");
+        assertThat(log.reported()).containsExactly("OPENED@5", "resync STATE_CUT", "OPENED@6");
     }
 
     @Test
@@ -343,7 +344,7 @@ class WatchTest extends WatchedNodes {
         feed.put("a", "1");
         client(node("node-1")).watch(from(WatchOptions.newBuilder().setUntilSynced(true)), log);
         assertThat(log.awaitFailure()).isNull();
-        assertThat(log.told()).containsExactly("OPENED@1", "STATE@1", "SYNCED@1");
+        assertThat(log.reported()).containsExactly("OPENED@1", "STATE@1", "SYNCED@1");
     }
 
     @Test
@@ -395,11 +396,11 @@ class WatchTest extends WatchedNodes {
         };
         client.watch(WatchPeersRequest.newBuilder().setId("slow").build(), listener);
         int before = -1;
-        for (int calm = 0; calm < 20 || sent.get() == 0; calm = sent.get() == before ? calm + 1 : 0) {
+        for (int idle = 0; idle < 20 || sent.get() == 0; idle = sent.get() == before ? idle + 1 : 0) {
             before = sent.get();
             Thread.sleep(25);
         }
-        assertThat((long) sent.get() * bytes).as("bytes under way").isPositive().isLessThan(16L << 20);
+        assertThat((long) sent.get() * bytes).as("bytes in flight").isPositive().isLessThan(16L << 20);
         client.watch(WatchPeersRequest.newBuilder().setId("quick").build(), log);
         log.await("CHANGE@1");
         release.countDown();

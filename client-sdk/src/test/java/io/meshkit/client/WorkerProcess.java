@@ -26,7 +26,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     private static final long MS = TimeUnit.MILLISECONDS.toNanos(1);
 
     final OwnershipWorld world;
-    final List<String> told = new ArrayList<>();
+    final List<String> reported = new ArrayList<>();
     /** Whatever the handler was ever given. */
     final List<OwnedShard> given = new ArrayList<>();
     /** By shard id: what the handler has not finished. */
@@ -71,7 +71,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
 
     ShardOwner own(ShardOwnerOptions options) {
         ShardOwner owner =
-                new ShardOwner(this, this, ShardRegistry.NAMESPACE, this, options, ended -> told.add("ended"));
+                new ShardOwner(this, this, ShardRegistry.NAMESPACE, this, options, ended -> reported.add("ended"));
         owner.start();
         return owner;
     }
@@ -198,16 +198,16 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
     @Override
     public void acquired(OwnedShard shard) {
         if (refuses.equals(shard.id())) {
-            told.add("!" + shard.id());
+            reported.add("!" + shard.id());
             throw new IllegalStateException("as the test says");
         }
-        told.add("+" + shard.id());
+        reported.add("+" + shard.id());
         given.add(shard);
     }
 
     @Override
     public CompletionStage<?> released(OwnedShard shard) {
-        told.add("-" + shard.id());
+        reported.add("-" + shard.id());
         CompletableFuture<Void> done = new CompletableFuture<>();
         if (releasesAtOnce) {
             done.complete(null);
@@ -219,7 +219,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
 
     @Override
     public void lost(OwnedShard shard) {
-        told.add("lost " + shard.id());
+        reported.add("lost " + shard.id());
     }
 
     @Override

@@ -69,7 +69,7 @@ class VerbAccessIT {
     private static final Pattern ROW =
             Pattern.compile("\\| `(\\w+\\.\\w+)` \\| .* \\| ([a-z. ]+) \\| (mutation|read|watch|node) \\|");
     private static final int SILENCE_S = 2;
-    private static final String EVERYBODY = "whoever is authenticated";
+    private static final String EVERYBODY = "any authenticated caller";
 
     @TempDir
     static Path directory;

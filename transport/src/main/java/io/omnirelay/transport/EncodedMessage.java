@@ -23,7 +23,7 @@ public final class EncodedMessage {
     /**
      * @param protobuf  parts whose concatenation is the message; not to be changed afterwards
      * @param json      parts whose concatenation is the message as JSON in one line; called as often as asked for
-     * @param eventId   of the server-sent event; empty: the client is told to forget the last one
+     * @param eventId   of the server-sent event; empty: the client must forget the last one
      * @param eventName of the server-sent event; not empty
      */
     public EncodedMessage(List<byte[]> protobuf, Supplier<List<byte[]>> json, String eventId, String eventName) {

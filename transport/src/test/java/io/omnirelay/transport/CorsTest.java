@@ -85,7 +85,7 @@ class CorsTest {
     }
 
     @Test
-    void otherPage_isNotToldAnything_butCachesAre() throws Exception {
+    void otherPage_learnsNothing_butCachesDo() throws Exception {
         HttpResponse<String> response = ask(sharing, "GET /library/books/b1", "origin: https://evil.example.org");
 
         assertThat(header(response, "access-control-allow-origin")).isEmpty();

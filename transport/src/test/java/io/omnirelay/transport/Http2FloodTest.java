@@ -82,7 +82,7 @@ class Http2FloodTest {
     }
 
     @Test
-    void rapidReset_isToldToCalmDownAndClosed() throws Exception {
+    void rapidReset_isClosedWithEnhanceYourCalm() throws Exception {
         try (RawHttp2 attacker = new RawHttp2(library.server.httpsPort())) {
             // Just over the limit: writing on into a closed connection could destroy its last words.
             for (int i = 0; i <= Http2Floods.RESETS_MAX; i++) {
@@ -110,7 +110,7 @@ class Http2FloodTest {
     }
 
     @Test
-    void emptyData_endless_isToldToCalmDownAndClosed() throws Exception {
+    void emptyData_endless_isClosedWithEnhanceYourCalm() throws Exception {
         try (RawHttp2 attacker = new RawHttp2(library.server.httpsPort())) {
             attacker.send(begin(1));
             attacker.send(frame(RawHttp2.DATA, 0, 1), frame(RawHttp2.DATA, 0, 1), frame(RawHttp2.DATA, 0, 1));
@@ -122,7 +122,7 @@ class Http2FloodTest {
     }
 
     @Test
-    void continuations_endless_areToldToCalmDownAndClosed() throws Exception {
+    void continuations_endless_areClosedWithEnhanceYourCalm() throws Exception {
         try (RawHttp2 attacker = new RawHttp2(library.server.httpsPort())) {
             attacker.send(frame(RawHttp2.HEADERS, 0, 1, RawHttp2.head("GET", "/healthz")));
             for (int i = 0; i < 17; i++) {

@@ -221,7 +221,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void unsupportedBody_isToldWhatIsTaken() throws Exception {
+    void unsupportedBody_errorListsTheSupportedTypes() throws Exception {
         HttpResponse<byte[]> patch =
                 send("PATCH", "/library/books/b1", "[]", "content-type", "application/json-patch+json");
         HttpResponse<byte[]> gzip =
@@ -235,7 +235,7 @@ class HttpSemanticsTest {
     }
 
     @Test
-    void plainHttp_onEitherPort_isToldToSpeakTls() throws Exception {
+    void plainHttp_onEitherPort_errorAsksForTls() throws Exception {
         for (int port : new int[] {library.server.httpsPort(), library.server.grpcPort()}) {
             try (Socket socket = new Socket("localhost", port)) {
                 socket.setSoTimeout(30_000);

@@ -53,10 +53,10 @@ public abstract class RestOnEveryTransportContract {
     }
 
     /** @param headers names in lower case */
-    public record Told(int status, Map<String, String> headers, String body) {}
+    public record Notifications(int status, Map<String, String> headers, String body) {}
 
     /** Sends by the version that is tested. */
-    protected abstract Told send(Ask ask) throws Exception;
+    protected abstract Notifications send(Ask ask) throws Exception;
 
     /** As the answer's {@code x-omnirelay-transport} begins. */
     protected abstract String transport();
@@ -147,27 +147,27 @@ public abstract class RestOnEveryTransportContract {
     @ParameterizedTest
     @MethodSource("requests")
     void answer_isThatOfHttp1(Ask ask) throws Exception {
-        Told expected = http1(ask);
-        Told told = send(ask);
+        Notifications expected = http1(ask);
+        Notifications reported = send(ask);
 
-        assertThat(told.status()).isEqualTo(expected.status());
-        assertThat(meaningful(told)).isEqualTo(meaningful(expected));
-        assertThat(told.body()).isEqualTo(expected.body());
-        assertThat(told.headers().getOrDefault("x-omnirelay-transport", "none"))
+        assertThat(reported.status()).isEqualTo(expected.status());
+        assertThat(meaningful(reported)).isEqualTo(meaningful(expected));
+        assertThat(reported.body()).isEqualTo(expected.body());
+        assertThat(reported.headers().getOrDefault("x-omnirelay-transport", "none"))
                 .startsWith(transport() + ";")
                 .isEqualTo(expected.headers()
                         .getOrDefault("x-omnirelay-transport", "none")
                         .replace("http1.1", transport()));
     }
 
-    private static Map<String, String> meaningful(Told told) {
-        TreeMap<String, String> kept = new TreeMap<>(told.headers());
+    private static Map<String, String> meaningful(Notifications reported) {
+        TreeMap<String, String> kept = new TreeMap<>(reported.headers());
         kept.keySet().retainAll(HEADERS);
         return kept;
     }
 
     /** By hand, so that no client's opinion comes between. */
-    private Told http1(Ask ask) throws Exception {
+    private Notifications http1(Ask ask) throws Exception {
         StringBuilder text = new StringBuilder(ask.method() + " " + ask.path() + " HTTP/1.1\r\nhost: localhost\r\n");
         ask.headers()
                 .forEach((name, value) ->
@@ -180,7 +180,7 @@ public abstract class RestOnEveryTransportContract {
         TreeMap<String, String> headers = new TreeMap<>();
         answer.headers().map().forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), values.get(0)));
         boolean chunked = "chunked".equals(headers.get("transfer-encoding"));
-        return new Told(answer.statusCode(), headers, chunked ? unchunk(answer.body()) : answer.body());
+        return new Notifications(answer.statusCode(), headers, chunked ? unchunk(answer.body()) : answer.body());
     }
 
     private static String unchunk(String body) {

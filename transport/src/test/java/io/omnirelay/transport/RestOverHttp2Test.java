@@ -24,7 +24,7 @@ class RestOverHttp2Test extends RestOnEveryTransportContract {
     }
 
     @Override
-    protected Told send(Ask ask) throws Exception {
+    protected Notifications send(Ask ask) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("https://localhost:" + library.server.httpsPort() + ask.path()))
                 .method(
@@ -34,7 +34,7 @@ class RestOverHttp2Test extends RestOnEveryTransportContract {
         HttpResponse<String> answer = client.send(request.build(), BodyHandlers.ofString());
         TreeMap<String, String> headers = new TreeMap<>();
         answer.headers().map().forEach((name, values) -> headers.put(name, values.get(0)));
-        return new Told(answer.statusCode(), headers, answer.body());
+        return new Notifications(answer.statusCode(), headers, answer.body());
     }
 
     @Override

@@ -293,7 +293,8 @@ class RestTest {
         "OPTIONS, /library/books/b1:lend, 204, 'OPTIONS, POST'",
         "POST, /healthz, 405, 'GET, HEAD, OPTIONS'"
     })
-    void method_notServed_isToldWhatIs(String method, String path, int status, String allow) throws Exception {
+    void method_notServed_errorListsTheServedOnes(String method, String path, int status, String allow)
+            throws Exception {
         HttpResponse<String> response = send(to(path).method(method, BodyPublishers.noBody()));
 
         assertThat(response.statusCode()).isEqualTo(status);

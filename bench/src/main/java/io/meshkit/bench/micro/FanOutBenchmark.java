@@ -82,7 +82,7 @@ public class FanOutBenchmark {
 
     /** Of the changed namespace, all of whose filters let it pass. */
     @Benchmark
-    public void told(Blackhole sink) {
+    public void notifyWatchers(Blackhole sink) {
         Set<String> topics = new HashSet<>(WatchTopics.of(change));
         for (int i = 0; i < watchers; i++) {
             WatchFilter filter = concerned.get(i);

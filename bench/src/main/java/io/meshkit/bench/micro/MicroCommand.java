@@ -91,7 +91,7 @@ public final class MicroCommand implements Callable<Integer> {
 
     private static void requirePositive(String option, int value) {
         if (value < 1) {
-            throw invalid(option + ": " + value + " is out of range", "Give a number ≥ 1.");
+            throw invalid(option + ": " + value + " is out of range", "Specify a number ≥ 1.");
         }
     }
 

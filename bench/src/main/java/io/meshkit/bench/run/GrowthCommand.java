@@ -102,13 +102,13 @@ public final class GrowthCommand implements Callable<Integer> {
     int rate;
 
     @Option(
-            names = "--calm-within",
+            names = {"--idle-within", "--calm-within"},
             paramLabel = "TIME",
             defaultValue = "2m",
             description = "How long to wait, before each size and each number of watchers, until all nodes together use"
                     + " less than a fifth of a core for a second; after that the measurement starts anyway, and the"
                     + " result says so. Default: ${DEFAULT-VALUE}.")
-    String calmWithin = "";
+    String idleWithin = "";
 
     @Option(
             names = "--out",
@@ -187,6 +187,6 @@ public final class GrowthCommand implements Callable<Integer> {
                 measurement.valueBytes,
                 List.copyOf(watchers),
                 rate,
-                options.duration("--calm-within", calmWithin));
+                options.duration("--idle-within", idleWithin));
     }
 }

@@ -145,9 +145,9 @@ public final class WatchCommand implements Callable<Integer> {
         RunningQuorum running = RunningQuorum.find(quorum.context);
         OneNode watched = options.node(running, node, "watchers need");
         SampleFile file = SampleFile.in(out, RESULTS);
-        List<WatchSample> told = new ArrayList<>();
+        List<WatchSample> delivered = new ArrayList<>();
         List<PagingSample> walked = new ArrayList<>();
-        Map<String, List<?>> samples = Map.of("watches", told, "walks", walked);
+        Map<String, List<?>> samples = Map.of("watches", delivered, "walks", walked);
         try (MeshKitClient client = running.context().toBuilder()
                 .settings(SETTINGS)
                 .transport(TransportMode.GRPC)
@@ -161,8 +161,8 @@ public final class WatchCommand implements Callable<Integer> {
                 for (int load : watchers) {
                     for (int beside : beside(round)) {
                         if (load > 0) {
-                            told.add(fanOut.run(load, beside, changes, round, warmup, duration));
-                            say(options.progress(), told.getLast());
+                            delivered.add(fanOut.run(load, beside, changes, round, warmup, duration));
+                            say(options.progress(), delivered.getLast());
                             file.save(samples);
                         }
                     }
@@ -177,16 +177,16 @@ public final class WatchCommand implements Callable<Integer> {
             }
         }
         PrintWriter answer = options.answer();
-        if (!told.isEmpty()) {
-            answer.println(WatchTable.ofWatches(told));
+        if (!delivered.isEmpty()) {
+            answer.println(WatchTable.ofWatches(delivered));
         }
         if (!walked.isEmpty()) {
             answer.println(WatchTable.ofPages(walked));
         }
         answer.println("Everything: " + file.path());
         answer.flush();
-        boolean right =
-                told.stream().allMatch(WatchSample::holds) && walked.stream().allMatch(PagingSample::holds);
+        boolean right = delivered.stream().allMatch(WatchSample::holds)
+                && walked.stream().allMatch(PagingSample::holds);
         return right ? 0 : ErrorCode.INTERNAL.exitCode();
     }
 

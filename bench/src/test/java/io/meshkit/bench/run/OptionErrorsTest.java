@@ -44,7 +44,7 @@ class OptionErrorsTest {
                 "--rate        | 0            | --rate: 0 is not within",
                 "--value-bytes | 65537        | --value-bytes: 65537 is not within",
                 "--duration    | soon         | --duration: 'soon' is not a duration",
-                "--calm-within | later        | --calm-within: 'later' is not a duration"
+                "--idle-within | later        | --idle-within: 'later' is not a duration"
             })
     void growth(String option, String value, String message) {
         assertThat(refusal(new GrowthCommand(), option, value)).contains(message);

@@ -43,12 +43,12 @@ class ContendersIT {
             try (Driver all = system.open(DATASET, "", system.nodes())) {
                 untilDone(() -> all.put(1, 1));
                 assertThat(system.nodes()).contains(all.leader());
-                BlockingQueue<Integer> told = new LinkedBlockingQueue<>();
-                try (AutoCloseable watch = all.watch(told::add).get(WITHIN_S, TimeUnit.SECONDS)) {
+                BlockingQueue<Integer> reported = new LinkedBlockingQueue<>();
+                try (AutoCloseable watch = all.watch(reported::add).get(WITHIN_S, TimeUnit.SECONDS)) {
                     all.put(1, 2).get(WITHIN_S, TimeUnit.SECONDS);
                     all.put(2, 3).get(WITHIN_S, TimeUnit.SECONDS);
-                    assertThat(told.poll(WITHIN_S, TimeUnit.SECONDS)).isEqualTo(1);
-                    assertThat(told.poll(WITHIN_S, TimeUnit.SECONDS)).isEqualTo(2);
+                    assertThat(reported.poll(WITHIN_S, TimeUnit.SECONDS)).isEqualTo(1);
+                    assertThat(reported.poll(WITHIN_S, TimeUnit.SECONDS)).isEqualTo(2);
                 }
                 all.readLinearizable(2).get(WITHIN_S, TimeUnit.SECONDS);
                 if (all.lists()) {

@@ -95,8 +95,11 @@ public final class ChaosCommand {
     int run(
             @Parameters(paramLabel = "FILE", description = FILE) Path file,
             @Mixin RunFlags flags,
-            @Option(names = "--out", paramLabel = "DIR", description =
-                    "A new directory for the results. Default: chaos-runs/TIME.") @Nullable
+            @Option(
+                            names = "--out",
+                            paramLabel = "DIR",
+                            description = "A new directory for the results. Default: chaos-runs/TIME.")
+                    @Nullable
                     Path named,
             @Option(names = "--history", paramLabel = "FILE", description = HISTORY) @Nullable Path history)
             throws IOException, InterruptedException {
@@ -128,8 +131,8 @@ public final class ChaosCommand {
 
     @Command(description = "Writes the same reports for results of any suite, beside their file.")
     int report(
-            @Parameters(paramLabel = "RESULTS", description =
-                    "Results in the format of a run's report.json.") Path results,
+            @Parameters(paramLabel = "RESULTS", description = "Results in the format of a run's report.json.")
+                    Path results,
             @Option(names = "--history", paramLabel = "FILE", description = HISTORY) @Nullable Path history,
             @Option(
                             names = "--notify",

@@ -46,7 +46,8 @@ final class Suite implements AutoCloseable {
                 close();
                 SandboxScenario.run(scenario, flags.seed, out.resolve(scenario.getId()), judge);
             } else if (flags.context != null && !notValid.isEmpty()) {
-                judge.find(SUITE_VERDICT_SKIPPED,
+                judge.find(
+                        SUITE_VERDICT_SKIPPED,
                         "no more faults are injected into a live quorum after the failure of " + notValid.getFirst());
             } else {
                 try (MeshKitClient client = MeshKitClient.open(Session.load(context(scenario)))) {

@@ -89,8 +89,8 @@ public record ContextResolver(Path clientYaml, By by) {
     public void tell(Streams streams) {
         if (by == By.STARTED_LAST) {
             streams.err()
-                    .println("note: using the quorum in " + directory()
-                            + ", which was started last; --context or " + VARIABLE + " selects another");
+                    .println("note: using the quorum in " + directory() + ", which was started last; --context or "
+                            + VARIABLE + " selects another");
             streams.err().flush();
         }
     }

@@ -66,19 +66,17 @@ public final class GlobalOptions {
             names = "--transport",
             paramLabel = "NAME",
             scope = ScopeType.INHERIT,
-            description =
-                    "auto (HTTP/3, falling back to HTTP/2), http3 or grpc-h3 (gRPC over HTTP/3), http2 (gRPC over"
-                            + " HTTP/2, HTTPS port) or grpc (gRPC port). Default: $$OMNIRELAY_TRANSPORT, then the"
-                            + " setting in client.yaml, then auto.")
+            description = "auto (HTTP/3, falling back to HTTP/2), http3 or grpc-h3 (gRPC over HTTP/3), http2 (gRPC over"
+                    + " HTTP/2, HTTPS port) or grpc (gRPC port). Default: $$OMNIRELAY_TRANSPORT, then the"
+                    + " setting in client.yaml, then auto.")
     @Nullable
     String transport;
 
     @Option(
             names = {"-v", "--verbose"},
             scope = ScopeType.INHERIT,
-            description =
-                    "Print details of each call to standard error: node, protocol, encoding, time, request id,"
-                            + " revision, and why HTTP/3 was not used.")
+            description = "Print details of each call to standard error: node, protocol, encoding, time, request id,"
+                    + " revision, and why HTTP/3 was not used.")
     boolean verbose;
 
     public Format format() {

@@ -33,6 +33,12 @@ public final class OptionValues {
         return duration;
     }
 
+    /** @param wanted completes the hint "Specify …" */
+    public static RegistryException missing(String option, String wanted) {
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, option + " is missing", "Specify " + wanted + ".");
+    }
+
+    /** @param wanted completes the hint "Specify …" */
     public static RegistryException invalid(String option, String value, String wanted) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST, option + ": '" + value + "' is not valid", "Specify " + wanted + ".");

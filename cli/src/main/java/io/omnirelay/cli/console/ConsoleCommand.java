@@ -45,8 +45,8 @@ public final class ConsoleCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (port < 0 || port > 65_535) {
-            throw RegistryException.of(ErrorCode.INVALID_REQUEST,
-                    "--port is not a valid port: " + port, "Give 1 to 65535.");
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "--port is not a valid port: " + port, "Specify 1 to 65535.");
         }
         ContextResolver meant = ContextResolver.of(global.context(), streams);
         ClientContext context = Session.load(meant.readable());

@@ -175,8 +175,9 @@ public final class MessageReader {
             faults.add(node, path, e.detail().getMessage() + ". " + e.detail().getHint());
         } catch (IllegalArgumentException | ArithmeticException e) {
             faults.add(
-                    node, path, "'" + text
-                            + "' is not a valid " + field.getType().name().toLowerCase(java.util.Locale.ROOT));
+                    node,
+                    path,
+                    "'" + text + "' is not a valid " + field.getType().name().toLowerCase(java.util.Locale.ROOT));
         }
         return null;
     }
@@ -207,7 +208,8 @@ public final class MessageReader {
             faults.add(
                     node,
                     path,
-                    "'" + text(node) + "' is not a valid " + field.getMessageType().getName());
+                    "'" + text(node) + "' is not a valid "
+                            + field.getMessageType().getName());
             return null;
         }
         Message.Builder builder = parent.newBuilderForField(field);

@@ -11,8 +11,10 @@ import picocli.CommandLine.Option;
 @IgnoredOptions("--consistency")
 public final class MutationFlags {
 
-    @Option(names = "--reason", paramLabel = "TEXT", description =
-            "Reason for the change, recorded in the audit history.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason for the change, recorded in the audit history.")
     public String reason = "";
 
     @Option(names = "--ticket", paramLabel = "TICKET", description = "Change ticket, recorded in the audit history.")
@@ -27,9 +29,8 @@ public final class MutationFlags {
     @Option(
             names = "--request-id",
             paramLabel = "ID",
-            description =
-                    "Idempotency key: repeating a command with the same id applies the change only once."
-                            + " Default: a new id.")
+            description = "Idempotency key: repeating a command with the same id applies the change only once."
+                    + " Default: a new id.")
     public String requestId = "";
 
     @Option(
@@ -40,9 +41,8 @@ public final class MutationFlags {
     @Option(
             names = "--approval",
             paramLabel = "ID",
-            description =
-                    "Make the change under this granted approval. The rest of the command must match the"
-                            + " approval request.")
+            description = "Make the change under this granted approval. The rest of the command must match the"
+                    + " approval request.")
     public String approval = "";
 
     @Option(names = "--dry-run", description = "Show what would happen, without changing anything.")

@@ -69,8 +69,10 @@ public final class OperatorScript {
             return process;
         } catch (IOException e) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "cannot run --exec: " + e.getMessage(),
-                            "--exec requires the shell sh.", e);
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot run --exec: " + e.getMessage(),
+                    "--exec requires the shell sh.",
+                    e);
         }
     }
 

@@ -115,8 +115,8 @@ final class Agent {
             Thread.startVirtualThread(() -> repeat("failed to send alerts", ALERTS_MS, alerts::send));
             Thread.startVirtualThread(
                     () -> repeat("failed to write reports", TIDY_MS, () -> files.tidy(Instant.now())));
-            Thread.startVirtualThread(() -> repeat(
-                    "failed to reload the file, so the probes are unchanged", ROUND_MS, this::reload));
+            Thread.startVirtualThread(
+                    () -> repeat("failed to reload the file, so the probes are unchanged", ROUND_MS, this::reload));
             repeat("failed to collect results", ROUND_MS, () -> write(files));
             write(files);
         }

@@ -29,7 +29,7 @@ final class AgentPort {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "--listen " + address + ": " + e.getMessage(),
-                    "Give HOST:PORT with a free port.");
+                    "Specify HOST:PORT with a free port.");
         }
         route(
                 server,

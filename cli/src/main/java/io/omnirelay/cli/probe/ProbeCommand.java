@@ -57,8 +57,9 @@ public final class ProbeCommand {
                             description = "Serve /metrics and /omnirelay/control/probes, without authentication.")
                     @Nullable
                     String listen,
-            @Option(names = "--once", description =
-                    "Run each probe once and show the results; exit code 6 if any fails.")
+            @Option(
+                            names = "--once",
+                            description = "Run each probe once and show the results; exit code 6 if any fails.")
                     boolean once)
             throws IOException {
         try (Session session = Session.ofOneRegion(global, streams);
@@ -79,8 +80,9 @@ public final class ProbeCommand {
         }
     }
 
-    @Command(description =
-            "Writes the report of a day or a week so far, as HTML and JSON, and prints the path of the page.")
+    @Command(
+            description =
+                    "Writes the report of a day or a week so far, as HTML and JSON, and prints the path of the page.")
     @IgnoredOptions({
         "--context",
         "--timeout",
@@ -93,8 +95,11 @@ public final class ProbeCommand {
     })
     int report(
             @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
-            @Option(names = "--day", paramLabel = "YYYY-MM-DD", description =
-                    "The day to report on, in UTC. Default: today.") @Nullable
+            @Option(
+                            names = "--day",
+                            paramLabel = "YYYY-MM-DD",
+                            description = "The day to report on, in UTC. Default: today.")
+                    @Nullable
                     String day,
             @Option(names = "--week", description = "Report on that day's week, starting on Monday.") boolean week)
             throws IOException {

@@ -144,8 +144,9 @@ public final class DoctorCommand implements Callable<Integer> {
                 } else if (!seen.ready() && view.ready()) {
                     findings.add(Check.MEMBER
                             .warning(
-                                    seen.node(), "it answers, but is not ready",
-                                            "wait; its log says what it is waiting for")
+                                    seen.node(),
+                                    "it answers, but is not ready",
+                                    "wait; its log says what it is waiting for")
                             .with(quorum.up(layout)));
                 }
             }

@@ -77,7 +77,7 @@ final class HashCommand implements Callable<Integer> {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         "--node: " + quorum.global().node() + " is not a member of the quorum",
-                        "Give one of "
+                        "Specify one of "
                                 + session.client().endpoints().stream()
                                         .map(Endpoint::node)
                                         .toList() + ".");

@@ -50,8 +50,10 @@ final class InitCommand implements Callable<Integer> {
                     "A name that resolves to any node, such as a load balancer's: every certificate is valid for it.")
     List<String> sharedHosts = List.of();
 
-    @Option(names = "--base-port", paramLabel = "PORT", description =
-            "HTTPS port of every node. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--base-port",
+            paramLabel = "PORT",
+            description = "HTTPS port of every node. Default: ${DEFAULT-VALUE}.")
     int basePort = 9440;
 
     @Override
@@ -73,18 +75,18 @@ final class InitCommand implements Callable<Integer> {
 
     static void check(List<String> hosts, List<String> sharedHosts, int basePort) {
         if (hosts.size() > 7 || hosts.size() % 2 == 0) {
-            throw invalid("--host: " + hosts.size() + " hosts are not a valid quorum size", "Give 1, 3, 5 or 7.");
+            throw invalid("--host: " + hosts.size() + " hosts are not a valid quorum size", "Specify 1, 3, 5 or 7.");
         }
         if (new HashSet<>(hosts).size() < hosts.size()) {
             throw invalid("--host: " + hosts + " names a host twice", "Each node needs a host of its own.");
         }
         for (String host : Stream.concat(hosts.stream(), sharedHosts.stream()).toList()) {
             if (!HOST.matcher(host).matches()) {
-                throw invalid("'" + host + "' is not a valid host", "Give a name or an IPv4 address.");
+                throw invalid("'" + host + "' is not a valid host", "Specify a name or an IPv4 address.");
             }
         }
         if (basePort < 1 || basePort > BASE_PORT_MAX) {
-            throw invalid("--base-port: " + basePort + " is out of range", "Give 1 to " + BASE_PORT_MAX + ".");
+            throw invalid("--base-port: " + basePort + " is out of range", "Specify 1 to " + BASE_PORT_MAX + ".");
         }
     }
 

@@ -51,8 +51,9 @@ final class MemberJoinCommand implements Callable<Integer> {
     @ParentCommand
     QuorumCommand quorum;
 
-    @Parameters(paramLabel = "NODE", description =
-            "The new member's id, which must be the one that the token was issued for.")
+    @Parameters(
+            paramLabel = "NODE",
+            description = "The new member's id, which must be the one that the token was issued for.")
     String node;
 
     @Mixin
@@ -138,10 +139,10 @@ final class MemberJoinCommand implements Callable<Integer> {
 
     private void check() {
         if (!node.matches("[A-Za-z0-9][A-Za-z0-9._-]{0,62}")) {
-            throw invalid("NODE: '" + node + "' is not a valid node id", "Give 1–63 of A–Z a–z 0–9 . _ -.");
+            throw invalid("NODE: '" + node + "' is not a valid node id", "Specify 1–63 of A–Z a–z 0–9 . _ -.");
         }
         if (basePort < 1 || basePort > BASE_PORT_MAX) {
-            throw invalid("--base-port: " + basePort + " is out of range", "Give 1 to " + BASE_PORT_MAX + ".");
+            throw invalid("--base-port: " + basePort + " is out of range", "Specify 1 to " + BASE_PORT_MAX + ".");
         }
     }
 

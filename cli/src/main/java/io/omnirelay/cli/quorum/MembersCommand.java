@@ -130,8 +130,9 @@ final class MembersCommand {
         }
     }
 
-    @Command(description =
-            "Removes a member permanently; its process stops. A leader must transfer its leadership first.")
+    @Command(
+            description =
+                    "Removes a member permanently; its process stops. A leader must transfer its leadership first.")
     int remove(
             @Parameters(paramLabel = "NODE", description = "The member's id.") String node,
             @Mixin Why why,
@@ -234,8 +235,10 @@ final class MembersCommand {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw RegistryException.of(
-                    ErrorCode.DEADLINE_EXCEEDED, "interrupted",
-                            "the change continues in the background: omnirelay quorum members list", e);
+                    ErrorCode.DEADLINE_EXCEEDED,
+                    "interrupted",
+                    "the change continues in the background: omnirelay quorum members list",
+                    e);
         }
     }
 }

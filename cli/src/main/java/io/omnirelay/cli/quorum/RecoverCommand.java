@@ -70,8 +70,10 @@ final class RecoverCommand implements Callable<Integer> {
             description = "A member's data directory, a backup, or a directory of backups. - is standard input.")
     Path from;
 
-    @Option(names = "--history", paramLabel = "ID", description =
-            "The backup to use from a directory of backups. Default: the newest.")
+    @Option(
+            names = "--history",
+            paramLabel = "ID",
+            description = "The backup to use from a directory of backups. Default: the newest.")
     @Nullable
     String history;
 
@@ -94,8 +96,10 @@ final class RecoverCommand implements Callable<Integer> {
     @Nullable
     Integer nodes;
 
-    @Option(names = "--base-port", paramLabel = "PORT", description =
-            "Base port of the new nodes. Default: that of the first node in client.yaml.")
+    @Option(
+            names = "--base-port",
+            paramLabel = "PORT",
+            description = "Base port of the new nodes. Default: that of the first node in client.yaml.")
     @Nullable
     Integer basePort;
 
@@ -110,8 +114,10 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--no-start", description = "Start no node.")
     boolean noStart;
 
-    @Option(names = "--wait", paramLabel = "SECONDS", description =
-            "How long to wait until all nodes are ready. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--wait",
+            paramLabel = "SECONDS",
+            description = "How long to wait until all nodes are ready. Default: ${DEFAULT-VALUE}.")
     int waitSeconds = 120;
 
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
@@ -195,7 +201,7 @@ final class RecoverCommand implements Callable<Integer> {
     private List<Endpoint> members(List<Endpoint> former) {
         if (hosts != null && nodes != null) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--nodes cannot be combined with --host", "Give one of them.");
+                    ErrorCode.INVALID_REQUEST, "--nodes cannot be combined with --host", "Specify one of them.");
         }
         int formerPort = former.isEmpty()
                 ? UpCommand.BASE_PORT_DEFAULT

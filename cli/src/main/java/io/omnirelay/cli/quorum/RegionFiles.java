@@ -48,7 +48,7 @@ record RegionFiles(UpCommand up) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     regions.directory() + " was made with " + regions.options(),
-                    "Give the same, or name another directory with --data.");
+                    "Specify the same regions, or name another directory with --data.");
         }
         return regions;
     }
@@ -61,7 +61,7 @@ record RegionFiles(UpCommand up) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "--regions: '" + String.join(",", names) + "' is not valid",
-                    "Give 2 to " + REGIONS_MAX
+                    "Specify 2 to " + REGIONS_MAX
                             + " different names of lower-case letters, digits and dashes: eu,us,ap.");
         }
         LocalRegions regions = new LocalRegions(

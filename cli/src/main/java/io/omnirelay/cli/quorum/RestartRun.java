@@ -104,8 +104,7 @@ final class RestartRun {
     private void howToGoOn(RollingRestart restart) {
         if (restart.hasBegun()) {
             streams.err()
-                    .println(
-                            "The rolling restart stopped early. To resume it, repeat the command with --since "
+                    .println("The rolling restart stopped early. To resume it, repeat the command with --since "
                             + begun);
         }
     }

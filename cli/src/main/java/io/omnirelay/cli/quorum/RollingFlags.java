@@ -46,7 +46,7 @@ final class RollingFlags {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "--since: '" + since + "' is not a valid time",
-                    "Give a time such as 2026-12-18T20:15:30Z.",
+                    "Specify a time such as 2026-12-18T20:15:30Z.",
                     e);
         }
     }

@@ -91,7 +91,7 @@ final class StatusCommand implements Callable<Integer> {
                         .orElseThrow(() -> RegistryException.of(
                                 ErrorCode.INVALID_REQUEST,
                                 "--node: " + node + " is not a member of the quorum",
-                                "Give one of "
+                                "Specify one of "
                                         + view.nodes().stream()
                                                 .map(QuorumView.Seen::node)
                                                 .toList() + "."))),

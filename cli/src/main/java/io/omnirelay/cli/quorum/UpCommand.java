@@ -78,8 +78,9 @@ final class UpCommand implements Callable<Integer> {
     @Nullable
     List<String> regions;
 
-    @Option(names = "--chaos", description =
-            "For a new quorum: allow chaos experiments, and write a canary for probes.")
+    @Option(
+            names = "--chaos",
+            description = "For a new quorum: allow chaos experiments, and write a canary for probes.")
     boolean chaos;
 
     @Option(
@@ -199,12 +200,13 @@ final class UpCommand implements Callable<Integer> {
     static void check(int count, int base) {
         if (count != 1 && count != 3 && count != 5 && count != 7) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--nodes: " + count
-                            + " is not a valid quorum size", "Give 1, 3, 5 or 7.");
+                    ErrorCode.INVALID_REQUEST,
+                    "--nodes: " + count + " is not a valid quorum size",
+                    "Specify 1, 3, 5 or 7.");
         }
         if (base < 1) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--base-port: " + base + " is out of range", "Give 1 to 65000.");
+                    ErrorCode.INVALID_REQUEST, "--base-port: " + base + " is out of range", "Specify 1 to 65000.");
         }
     }
 

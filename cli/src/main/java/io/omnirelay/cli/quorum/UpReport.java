@@ -137,7 +137,7 @@ record UpReport(Layout layout, String up, boolean isNew, Format format, Streams 
         } else {
             rest = String.join(", ", running) + " keep" + (running.size() == 1 ? "s" : "") + " running, and start"
                     + (running.size() == 1 ? "s" : "")
-                            + " serving when " + outcome.majority() + " of " + outcome.voters()
+                    + " serving when " + outcome.majority() + " of " + outcome.voters()
                     + " members are up.";
         }
         if (!failed.isEmpty()) {

@@ -181,7 +181,7 @@ public record Training(Installation installation, Layout layout, Map<String, Str
     }
 
     private static RegistryException failed(String what) {
-        return RegistryException.of(ErrorCode.INTERNAL, what,
-                "Everything works without the caches, but starts more slowly.");
+        return RegistryException.of(
+                ErrorCode.INTERNAL, what, "Everything works without the caches, but starts more slowly.");
     }
 }

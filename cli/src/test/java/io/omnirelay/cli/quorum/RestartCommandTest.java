@@ -118,7 +118,8 @@ class RestartCommandTest {
         assertThat(upgraded.exitCode()).as(upgraded.err()).isZero();
         assertThat(restarted()).containsExactly("node-2 on 127.0.0.1", "node-3 on 127.0.0.1", "node-1 on 127.0.0.1");
         assertThat(upgraded.out())
-                .containsSubsequence("node-3 restarted", "node-1 transferred leadership to node-3\n", "node-1 restarted")
+                .containsSubsequence(
+                        "node-3 restarted", "node-1 transferred leadership to node-3\n", "node-1 restarted")
                 .endsWith("omnirelay quorum upgrade finalize\n");
     }
 

@@ -60,15 +60,13 @@ class UpReportTest {
 
     @Test
     void aFailure_is1_andSaysWhoServes() {
-        StartupState ended =
-                new StartupState("node-3", State.ENDED, false, "node-3 exited with code 1:\n  it is so");
+        StartupState ended = new StartupState("node-3", State.ENDED, false, "node-3 exited with code 1:\n  it is so");
 
         assertThat(print(Format.TABLE, true, ONE, TWO, ended)).isEqualTo(1);
         assertThat(err())
-                .isEqualTo(
-                        "error: INTERNAL: node-3 exited with code 1:\n  it is so\n"
-                                + "hint: The quorum is served by node-1, node-2."
-                                + " After fixing the cause: omnirelay quorum up\n");
+                .isEqualTo("error: INTERNAL: node-3 exited with code 1:\n  it is so\n"
+                        + "hint: The quorum is served by node-1, node-2."
+                        + " After fixing the cause: omnirelay quorum up\n");
     }
 
     @Test
@@ -85,9 +83,8 @@ class UpReportTest {
     @Test
     void noMajorityInTime_is9() {
         StartupState waits = new StartupState("node-1", State.COMING, true, "node-1 is not ready yet");
-        StartupState slow =
-                new StartupState(
-                        "node-2", State.NOT_BEGUN, false, "node-2 had not begun to initialize, and was stopped");
+        StartupState slow = new StartupState(
+                "node-2", State.NOT_BEGUN, false, "node-2 had not begun to initialize, and was stopped");
 
         assertThat(print(Format.TABLE, false, waits, slow)).isEqualTo(9);
         assertThat(err())

@@ -88,7 +88,7 @@ final class RegistryRecords {
     }
 
     /** As the last change of each has left it. */
-    static Map<String, Set<Message>> told(List<AuditEntry> history) {
+    static Map<String, Set<Message>> reported(List<AuditEntry> history) {
         Map<String, Map<String, Message>> byName = new TreeMap<>();
         LISTS.keySet().forEach(kind -> byName.put(kind, new TreeMap<>()));
         for (AuditEntry entry : history) {
@@ -102,9 +102,9 @@ final class RegistryRecords {
             }
         }
         byName.remove(REVOCATION);
-        Map<String, Set<Message>> told = new TreeMap<>();
-        byName.forEach((kind, records) -> told.put(kind, new HashSet<>(records.values())));
-        return told;
+        Map<String, Set<Message>> reported = new TreeMap<>();
+        byName.forEach((kind, records) -> reported.put(kind, new HashSet<>(records.values())));
+        return reported;
     }
 
     static Stream<Leadership> leaderships(MeshKitClient client) {

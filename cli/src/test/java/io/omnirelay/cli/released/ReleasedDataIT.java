@@ -68,7 +68,7 @@ class ReleasedDataIT {
 
             try (MeshKitClient client = MeshKitClient.open(quorum.context())) {
                 List<AuditEntry> history = history(client);
-                assertRecordsAreAsTold(client, history);
+                assertRecordsAreAsReported(client, history);
                 assertHandedOutIsGood(quorum, client);
                 assertGrantsGoOn(client, history);
                 assertRulesHold(quorum, client);
@@ -104,11 +104,11 @@ class ReleasedDataIT {
                 .toList();
     }
 
-    private static void assertRecordsAreAsTold(MeshKitClient client, List<AuditEntry> history) {
+    private static void assertRecordsAreAsReported(MeshKitClient client, List<AuditEntry> history) {
         Map<String, Set<Message>> listed = RegistryRecords.listed(client);
-        Map<String, Set<Message>> told = RegistryRecords.told(history);
-        assertThat(listed.keySet()).as("kinds with a list").isEqualTo(told.keySet());
-        told.forEach((kind, records) -> {
+        Map<String, Set<Message>> reported = RegistryRecords.reported(history);
+        assertThat(listed.keySet()).as("kinds with a list").isEqualTo(reported.keySet());
+        reported.forEach((kind, records) -> {
             assertThat(without(records, listed.get(kind)))
                     .as("%s missing or changed", kind)
                     .isEmpty();

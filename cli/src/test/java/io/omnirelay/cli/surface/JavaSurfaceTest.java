@@ -135,15 +135,15 @@ public class JavaSurfaceTest {
     }
 
     public interface Listener {
-        void told();
+        void reported();
     }
 
     public interface LongerListener extends Listener {
-        void toldMore();
+        void reportedMore();
     }
 
     public interface KinderListener extends Listener {
-        default void toldMore() {}
+        default void reportedMore() {}
     }
 
     @Test

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The process of the server. It is told what to do by lines on its standard input, and answers each by a line. When that
+ * The process of the server. It reads commands from its standard input, and answers each with a line. When that
  * input ends, it ends: also if this JVM is killed.
  */
 final class ServerProcess implements AutoCloseable {

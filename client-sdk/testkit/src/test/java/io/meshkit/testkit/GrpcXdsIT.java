@@ -246,7 +246,7 @@ class GrpcXdsIT {
         for (String id : List.of("a", "b")) {
             try (ShardOwner owner = client.own(
                     "n",
-                    new ShardOwnerIT.Told(),
+                    new ShardOwnerIT.Notifications(),
                     ShardOwnerOptions.DEFAULT
                             .withNodeId(id)
                             .withEndpoint("grpc", serve(id))

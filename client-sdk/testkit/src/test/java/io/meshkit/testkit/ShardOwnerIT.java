@@ -34,7 +34,7 @@ class ShardOwnerIT {
     private static final MutationOptions NO_OPTIONS = MutationOptions.getDefaultInstance();
 
     /** What a process was notified of. */
-    static final class Told implements ShardHandler {
+    static final class Notifications implements ShardHandler {
         private final BlockingQueue<OwnedShard> got = new LinkedBlockingQueue<>();
         private final BlockingQueue<OwnedShard> lost = new LinkedBlockingQueue<>();
 
@@ -55,11 +55,11 @@ class ShardOwnerIT {
         }
     }
 
-    private static ShardOwner own(MeshKitClient client, String nodeId, Told told) {
+    private static ShardOwner own(MeshKitClient client, String nodeId, Notifications reported) {
         // A busy machine must not look like a lost lease, or like a handler that does not stop.
         return client.own(
                 "orders",
-                told,
+                reported,
                 ShardOwnerOptions.DEFAULT
                         .withNodeId(nodeId)
                         .withEndpoint("grpc", "localhost:7001")
@@ -90,10 +90,10 @@ class ShardOwnerIT {
                 Informer<Worker> workers = Informer.workers(client, all).start();
                 Informer<RebalancePolicy> policies =
                         Informer.rebalancePolicies(client, all).start()) {
-            Told toldA = new Told();
-            ShardOwner a = own(client, "a", toldA);
+            Notifications reportedA = new Notifications();
+            ShardOwner a = own(client, "a", reportedA);
             Await.every(20).until(() -> a.shards().size() == SHARDS);
-            OwnedShard shard = toldA.got.take();
+            OwnedShard shard = reportedA.got.take();
             Await.every(20).until(() -> route(client, shard).isPresent());
             assertThat(route(client, shard)).hasValueSatisfying(route -> {
                 assertThat(route.nodeId()).isEqualTo("a");
@@ -103,7 +103,7 @@ class ShardOwnerIT {
             MutationOptions guarded = shard.guarded(NO_OPTIONS);
             client.shards().upsert(shard.record().toBuilder().setCapacityHint(2).build(), guarded);
 
-            ShardOwner b = own(other, "b", new Told());
+            ShardOwner b = own(other, "b", new Notifications());
             Await.every(20).until(() -> workers.get("orders/b").isPresent());
             assertThat(client.workers().get("orders", "b"))
                     .isEqualTo(workers.get("orders/b").orElseThrow());
@@ -114,7 +114,7 @@ class ShardOwnerIT {
             a.close();
             assertThat(a.state()).isEqualTo(ShardOwner.State.CLOSED);
             Await.every(20).until(() -> b.shards().size() == SHARDS);
-            assertThat(toldA.lost).isEmpty();
+            assertThat(reportedA.lost).isEmpty();
             assertThat(shard.isOwned()).isFalse();
             assertThatThrownBy(() -> client.shards().upsert(shard.record(), guarded))
                     .isInstanceOfSatisfying(
@@ -131,12 +131,13 @@ class ShardOwnerIT {
     @Test
     void lostLease_costsTheShards_andTheyComeBack(TestRegistry registry, MeshKitClient client) throws Exception {
         createShards(client);
-        Told told = new Told();
-        try (ShardOwner owner = own(client, "a", told)) {
+        Notifications reported = new Notifications();
+        try (ShardOwner owner = own(client, "a", reported)) {
             Await.every(20).until(() -> owner.shards().size() == SHARDS);
             registry.advance(Duration.ofMinutes(2));
             Await.every(20)
-                    .until(() -> told.got.size() >= 2 * SHARDS && owner.shards().size() == SHARDS);
+                    .until(() ->
+                            reported.got.size() >= 2 * SHARDS && owner.shards().size() == SHARDS);
         }
     }
 
@@ -144,8 +145,8 @@ class ShardOwnerIT {
     void owners_shareAPeer_andAKeyHasTheSameShardEverywhere(TestRegistry registry, MeshKitClient client)
             throws Exception {
         createShards(client);
-        try (ShardOwner orders = client.own("orders", new Told());
-                ShardOwner billing = client.own("billing", new Told());
+        try (ShardOwner orders = client.own("orders", new Notifications());
+                ShardOwner billing = client.own("billing", new Notifications());
                 MeshKitClient other = registry.newClient()) {
             assertThat(orders.nodeId()).isEqualTo(billing.nodeId());
             Await.every(20)

@@ -30,7 +30,8 @@ final class Follower implements WatchListener {
             synced.countDown();
         }
         for (WatchEvent event : message.getChange().getEventsList()) {
-            counters.delivered(event.getName(), Application.number(event.getRecord().getConfig()));
+            counters.delivered(
+                    event.getName(), Application.number(event.getRecord().getConfig()));
         }
     }
 

@@ -52,8 +52,8 @@ final class WatchProgress {
         findings.count("watch resumptions", 1);
         long from = from(event);
         if (position != ANYWHERE && from > position) {
-            findings.unknown(event.process()
-                    + " resumed after a revision that it had not received, at index " + event.index());
+            findings.unknown(
+                    event.process() + " resumed after a revision that it had not received, at index " + event.index());
         }
         moveTo(from, event);
     }

@@ -214,8 +214,8 @@ final class Faults implements AutoCloseable {
                         && schedule.steps().stream()
                                 .anyMatch(step -> step.nemesis().equals(name))) {
                     long now = System.nanoTime();
-                    all.add(new Fault(name,
-                            "never ran: the other faults used up the time", now, now, new LinkedHashMap<>()));
+                    all.add(new Fault(
+                            name, "never ran: the other faults used up the time", now, now, new LinkedHashMap<>()));
                 }
             }
             return List.copyOf(all);

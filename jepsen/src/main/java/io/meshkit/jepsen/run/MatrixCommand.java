@@ -63,8 +63,10 @@ public final class MatrixCommand implements Callable<Integer> {
     @Option(names = "--seed", paramLabel = "N", description = "Random seed of every run. Default: ${DEFAULT-VALUE}.")
     long seed = 42;
 
-    @Option(names = "--transport", paramLabel = "NAME", description =
-            "Transport of the clients. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--transport",
+            paramLabel = "NAME",
+            description = "Transport of the clients. Default: ${DEFAULT-VALUE}.")
     String transport = "mixed";
 
     @Option(names = "--apart", description = "Give each pair its own run.")

@@ -83,8 +83,10 @@ public final class RunCommand implements Callable<Integer> {
     @Option(names = "--nodes", paramLabel = "N", description = "3, 5 or 7. Default: ${DEFAULT-VALUE}.")
     int nodes = 3;
 
-    @Option(names = "--time-limit", paramLabel = "SECONDS", description =
-            "Duration of the load. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--time-limit",
+            paramLabel = "SECONDS",
+            description = "Duration of the load. Default: ${DEFAULT-VALUE}.")
     int timeLimit = 60;
 
     @Option(names = "--rate", paramLabel = "N", description = "Operations per second. Default: ${DEFAULT-VALUE}.")

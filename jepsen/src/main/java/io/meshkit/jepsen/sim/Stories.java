@@ -28,7 +28,7 @@ final class Stories {
         int second = another(first);
         List<Step> steps = new ArrayList<>();
         if (random.nextBoolean()) {
-            steps.addAll(calm(first));
+            steps.addAll(faultless(first));
         }
         steps.addAll(
                 switch (random.nextInt(KINDS)) {
@@ -44,7 +44,7 @@ final class Stories {
     }
 
     /** Heals everything and elects that leader: in most schedules, something is broken most of the time. */
-    private static List<Step> calm(int leader) {
+    private static List<Step> faultless(int leader) {
         List<Step> steps = new ArrayList<>();
         steps.add(new Step.Heal());
         for (int node = 0; node < Schedules.NODES; node++) {

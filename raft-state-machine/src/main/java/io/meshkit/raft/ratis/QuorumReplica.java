@@ -348,8 +348,9 @@ public final class QuorumReplica implements RatisReplica {
         core.server()
                 .getServerRpc()
                 .handleException(
-                        RatisSettings.peerId(member), new IOException("the connections are being"
-                                + " re-established"), true);
+                        RatisSettings.peerId(member),
+                        new IOException("the connections are being" + " re-established"),
+                        true);
     }
 
     @Override

@@ -143,8 +143,10 @@ public final class Authenticator {
             return refused(String.valueOf(e.getMessage()), e.hint(), "somebody unknown");
         }
         if (caller.isSystem() || Caller.isReserved(caller.principal())) {
-            return refused(caller.principal() + " is nobody's name", "authenticate as a principal whose name is not"
-                    + " reserved", caller.principal());
+            return refused(
+                    caller.principal() + " is nobody's name",
+                    "authenticate as a principal whose name is not" + " reserved",
+                    caller.principal());
         }
         Grants grants = access.grants(caller);
         long nowMs = access.clock().millis();

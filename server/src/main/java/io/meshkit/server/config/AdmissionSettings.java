@@ -37,8 +37,13 @@ final class AdmissionSettings {
                             "Maximum calls in flight per identity on this node, over all transports; watches do not"
                                     + " count.")
                     .whileRunning(),
-            number("admission.calls-max", "calls", 8_192, 1, 1_000_000, "Maximum calls in flight on this node, for all"
-                    + " identities together.")
+            number(
+                            "admission.calls-max",
+                            "calls",
+                            8_192,
+                            1,
+                            1_000_000,
+                            "Maximum calls in flight on this node, for all" + " identities together.")
                     .hazard("each call holds memory for its request and its response")
                     .whileRunning(),
             number(

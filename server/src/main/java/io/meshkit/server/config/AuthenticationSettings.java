@@ -33,8 +33,10 @@ final class AuthenticationSettings {
                     .whileRunning(),
             path(JWT + "jwks-file", "", "JWK Set file with the issuer's public keys; set either this or jwks-url."),
             text(JWT + "jwks-url", "", "https URL of the issuer's JWK Set; set either this or jwks-file."),
-            path(JWT + "jwks-ca", "", "PEM file of the CAs that verify the server of jwks-url. Empty: the system's"
-                    + " CAs."),
+            path(
+                    JWT + "jwks-ca",
+                    "",
+                    "PEM file of the CAs that verify the server of jwks-url. Empty: the system's" + " CAs."),
             number(
                             JWT + "jwks-refresh-interval-ms",
                             "ms",
@@ -58,8 +60,8 @@ final class AuthenticationSettings {
             text(
                             JWT + "algorithms",
                             "RS256,PS256,ES256",
-                            "Accepted signature algorithms, comma-separated:"
-                                    + " " + String.join(", ", JwtRules.ALGORITHMS) + ".")
+                            "Accepted signature algorithms, comma-separated:" + " "
+                                    + String.join(", ", JwtRules.ALGORITHMS) + ".")
                     .whileRunning(),
             number(
                             JWT + "clock-skew-ms",

@@ -32,8 +32,10 @@ final class DiscoverySettings {
                     .zero("no DNS"),
             Setting.text("dns.host", "127.0.0.1", "Address that the DNS server binds.")
                     .hazard("DNS is unauthenticated: anyone who can reach it can look up every service and peer"),
-            Setting.text("dns.domain", "mesh.internal", "DNS domain. Names have the form `NAME.service.` or `ID.peer.`,"
-                    + " followed by this domain."),
+            Setting.text(
+                    "dns.domain",
+                    "mesh.internal",
+                    "DNS domain. Names have the form `NAME.service.` or `ID.peer.`," + " followed by this domain."),
             Setting.number(
                             "dns.ttl-seconds",
                             "s",

@@ -38,8 +38,13 @@ final class JournalSettings {
                             "Maximum size of the watch buffer, in journal bytes; the encoded forms take up to four"
                                     + " times as much.")
                     .whileRunning(),
-            number("watch.catch-ups-max", "watches", 4, 1, 256, "Maximum watches that catch up from the store at the"
-                    + " same time."),
+            number(
+                    "watch.catch-ups-max",
+                    "watches",
+                    4,
+                    1,
+                    256,
+                    "Maximum watches that catch up from the store at the" + " same time."),
             number(
                             "watch.bookmark-interval-ms",
                             "ms",

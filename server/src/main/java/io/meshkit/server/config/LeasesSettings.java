@@ -49,8 +49,13 @@ final class LeasesSettings {
                             1_000_000,
                             "Number of peers that may always expire within the guard's window.")
                     .whileRunning(),
-            number("leases.expiry-guard-window-ms", "ms", 30_000, 1_000, 3_600_000, "Window within which the"
-                    + " mass-expiry guard counts expiries.")
+            number(
+                            "leases.expiry-guard-window-ms",
+                            "ms",
+                            30_000,
+                            1_000,
+                            3_600_000,
+                            "Window within which the" + " mass-expiry guard counts expiries.")
                     .whileRunning());
 
     static ServerConfig.Leases of(Effective values) {

@@ -16,13 +16,7 @@ final class LimitsSettings {
     static final List<Setting> ALL = List.of(
             number("limits.request-bytes-max", "bytes", MIB, KIB, 2 * MIB, "Largest request.")
                     .hazard("a log entry holds at most 4 MiB"),
-            number(
-                            "limits.request-timeout-ms",
-                            "ms",
-                            10_000,
-                            100,
-                            600_000,
-                            "Default and maximum deadline of a call.")
+            number("limits.request-timeout-ms", "ms", 10_000, 100, 600_000, "Default and maximum deadline of a call.")
                     .whileRunning(),
             number("limits.leader-wait-ms", "ms", 3_000, 0, 60_000, "How long a call waits for a leader to be elected.")
                     .zero("fail at once with NO_LEADER")

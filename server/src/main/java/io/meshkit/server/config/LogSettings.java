@@ -14,8 +14,11 @@ final class LogSettings {
     private LogSettings() {}
 
     static final List<Setting> ALL = List.of(
-            choice("log.level", "info", List.of("error", "warn", "info", "debug", "trace"), "Minimum level that is"
-                    + " logged.")
+            choice(
+                            "log.level",
+                            "info",
+                            List.of("error", "warn", "info", "debug", "trace"),
+                            "Minimum level that is" + " logged.")
                     .whileRunning(),
             path("log.directory", "log", "Directory of the log file server.jsonl."),
             number(

@@ -84,8 +84,10 @@ final class NodeSettings {
                             List.of("off", "optional", "required"),
                             "Whether the gRPC port asks for a client certificate.")
                     .hazard("required locks out the SDK and the CLI if they have only a token"),
-            path("tls.client.named[].certificate", null, "PEM certificate chain for callers that request one of its DNS"
-                    + " names (SNI)."),
+            path(
+                    "tls.client.named[].certificate",
+                    null,
+                    "PEM certificate chain for callers that request one of its DNS" + " names (SNI)."),
             path("tls.client.named[].key", null, "The certificate's private key, as PKCS #8 PEM."),
             number(
                             "tls.reload-interval-ms",
@@ -97,8 +99,11 @@ final class NodeSettings {
                                     + " row find it.")
                     .zero("only on POST /omnirelay/control/tls")
                     .hazard("with 0 and no reload request, certificates expire even though the files were replaced"),
-            path("tls.raft.certificate", null, "PEM certificate chain that the node presents to other members; it"
-                    + " contains this node's SPIFFE id."),
+            path(
+                    "tls.raft.certificate",
+                    null,
+                    "PEM certificate chain that the node presents to other members; it"
+                            + " contains this node's SPIFFE id."),
             path("tls.raft.key", null, "The certificate's private key, as PKCS #8 PEM."),
             path("tls.raft.ca", null, "PEM of the CA that signs member certificates only.")
                     .hazard("anyone with a certificate from this CA can write to the log, so never use the client CA"),

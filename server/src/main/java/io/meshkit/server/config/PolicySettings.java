@@ -39,22 +39,32 @@ public final class PolicySettings {
                     .whileRunning(),
             text("transport-policy.endpoints[].name", null, "Endpoint to restrict.")
                     .whileRunning(),
-            text("transport-policy.endpoints[].transports", "", "Allowed values, written as for a category. Empty:"
-                    + " all.")
+            text(
+                            "transport-policy.endpoints[].transports",
+                            "",
+                            "Allowed values, written as for a category. Empty:" + " all.")
                     .whileRunning(),
             text("transport-policy.endpoints[].encodings", "", "Allowed values, written as for a category. Empty: all.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].endpoint", "", "Endpoint to which the exception applies; set either"
-                    + " this or category.")
+            text(
+                            "transport-policy.exceptions[].endpoint",
+                            "",
+                            "Endpoint to which the exception applies; set either" + " this or category.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].category", "", "Category to which the exception applies; set either"
-                    + " this or endpoint.")
+            text(
+                            "transport-policy.exceptions[].category",
+                            "",
+                            "Category to which the exception applies; set either" + " this or endpoint.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].transports", "", "Values that the exception allows. Empty: those that"
-                    + " are already allowed.")
+            text(
+                            "transport-policy.exceptions[].transports",
+                            "",
+                            "Values that the exception allows. Empty: those that" + " are already allowed.")
                     .whileRunning(),
-            text("transport-policy.exceptions[].encodings", "", "Values that the exception allows. Empty: those that"
-                    + " are already allowed.")
+            text(
+                            "transport-policy.exceptions[].encodings",
+                            "",
+                            "Values that the exception allows. Empty: those that" + " are already allowed.")
                     .whileRunning(),
             text("transport-policy.exceptions[].approved-by", "", "Who approved the exception; required.")
                     .whileRunning(),

@@ -57,13 +57,7 @@ final class RaftSettings {
                     true,
                     "Replicate to up-to-date members over a direct link on the Raft port instead of gRPC. Off: slower,"
                             + " and only TLS on that port."),
-            number(
-                    "raft.request-timeout-ms",
-                    "ms",
-                    5_000,
-                    100,
-                    60_000,
-                    "Timeout of one Raft call between members."),
+            number("raft.request-timeout-ms", "ms", 5_000, 100, 60_000, "Timeout of one Raft call between members."),
             number(
                     "raft.read-round-timeout-ms",
                     "ms",
@@ -71,12 +65,27 @@ final class RaftSettings {
                     50,
                     60_000,
                     "How long a linearizable read waits for a member to confirm the leader's term."),
-            number("raft.entry-commands-max", "commands", 256, 1, 8_192, "Maximum mutations batched into one log"
-                    + " entry."),
-            number("raft.entry-bytes-max", "bytes", 512 * KIB, KIB, 2 * MIB, "Size at which no more mutations are added"
-                    + " to a log entry."),
-            number("raft.entries-in-flight-max", "entries", 1, 1, 64, "Maximum log entries that are proposed but not"
-                    + " yet applied.")
+            number(
+                    "raft.entry-commands-max",
+                    "commands",
+                    256,
+                    1,
+                    8_192,
+                    "Maximum mutations batched into one log" + " entry."),
+            number(
+                    "raft.entry-bytes-max",
+                    "bytes",
+                    512 * KIB,
+                    KIB,
+                    2 * MIB,
+                    "Size at which no more mutations are added" + " to a log entry."),
+            number(
+                            "raft.entries-in-flight-max",
+                            "entries",
+                            1,
+                            1,
+                            64,
+                            "Maximum log entries that are proposed but not" + " yet applied.")
                     .hazard("a higher value makes entries smaller without raising throughput"),
             number(
                     "raft.queue-commands-max",
@@ -85,8 +94,13 @@ final class RaftSettings {
                     1,
                     1_000_000,
                     "Maximum mutations queued for the log; further mutations get OVERLOADED."),
-            number("raft.queue-bytes-max", "bytes", 64 * MIB, 4 * MIB, 1024 * MIB, "Maximum size of the mutations"
-                    + " queued for the log."),
+            number(
+                    "raft.queue-bytes-max",
+                    "bytes",
+                    64 * MIB,
+                    4 * MIB,
+                    1024 * MIB,
+                    "Maximum size of the mutations" + " queued for the log."),
             number(
                             "raft.free-space-bytes-min",
                             "bytes",

@@ -71,8 +71,9 @@ public final class DiskGate {
         membersLow = lowOnes;
         majorityHasRoom = lowOnes == 0 || roomy >= majority;
         if (had && !majorityHasRoom) {
-            LOG.warn("disk low on {} other members: no majority has room, so mutations that add data are"
-                    + " refused", lowOnes);
+            LOG.warn(
+                    "disk low on {} other members: no majority has room, so mutations that add data are" + " refused",
+                    lowOnes);
         } else if (!had && majorityHasRoom) {
             LOG.info("a majority has room on its disks again");
         }

@@ -96,8 +96,7 @@ public final class MemberChannels implements AutoCloseable {
         String address = directory
                 .nodeAddress(member)
                 .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.NO_LEADER, "the address of " + member + " is"
-                                + " unknown", "try again in a moment"));
+                        ErrorCode.NO_LEADER, "the address of " + member + " is" + " unknown", "try again in a moment"));
         Link link = links.compute(member, (node, known) -> {
             if (known != null && known.address().equals(address)) {
                 return known;

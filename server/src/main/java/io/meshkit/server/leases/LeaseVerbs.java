@@ -87,8 +87,10 @@ public final class LeaseVerbs {
     private Message release(ReleaseExpiryGuardRequest request, Principal principal, Deadline deadline) {
         int max = DomainLimits.REASON_BYTES_MAX / 2;
         if (request.getReason().isBlank() || request.getReason().length() > max) {
-            throw invalid("reason", "the reason is missing or longer than " + max, "give a reason for letting the peers"
-                    + " expire");
+            throw invalid(
+                    "reason",
+                    "the reason is missing or longer than " + max,
+                    "give a reason for letting the peers" + " expire");
         }
         ReleaseExpiryGuardRequest signed = ReleaseExpiryGuardRequest.newBuilder()
                 .setReason(request.getReason() + " (" + principal.name() + ")")

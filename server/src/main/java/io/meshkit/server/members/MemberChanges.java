@@ -262,8 +262,9 @@ public final class MemberChanges {
         requireMajorityWithout(member.id(), now);
         note(asked, member, State.MEMBER);
         Waits.await(replica.changeMembers(now, now.without(member.id())), MemberRequests.NO_LIMIT);
-        LOG.warn("{} has lost its data: it was removed from the quorum so that it can rejoin as a new"
-                + " member", member.id());
+        LOG.warn(
+                "{} has lost its data: it was removed from the quorum so that it can rejoin as a new" + " member",
+                member.id());
     }
 
     void takeIn(Asked asked, Member member) {

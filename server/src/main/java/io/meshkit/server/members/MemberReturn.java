@@ -73,8 +73,9 @@ public final class MemberReturn implements AutoCloseable {
             }
         } catch (IOException e) {
             throw new StartupException(
-                    "the data directory cannot be used: " + e.getMessage(), "check the disk and the directory's"
-                            + " owner", e);
+                    "the data directory cannot be used: " + e.getMessage(),
+                    "check the disk and the directory's" + " owner",
+                    e);
         }
     }
 

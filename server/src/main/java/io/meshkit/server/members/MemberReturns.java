@@ -46,8 +46,9 @@ final class MemberReturns {
         MemberChanges.Asked asked = new MemberChanges.Asked(id.value(), REASON);
         if (present.isPresent() && request.getAbsentSince() > 0 && now.logIndex() <= request.getAbsentSince()) {
             throw RegistryException.of(
-                    ErrorCode.NO_LEADER, "this node lags behind the log index that"
-                            + " " + id + " was given", "ask the leader");
+                    ErrorCode.NO_LEADER,
+                    "this node lags behind the log index that" + " " + id + " was given",
+                    "ask the leader");
         }
         if (present.isPresent() && request.getAbsentSince() == 0) {
             await(changes.start("return", id, null, () -> changes.takeOut(asked, present.get())), deadline);

@@ -27,14 +27,13 @@ final class CallFamilies {
             counter(
                     "meshkit_access_denials_unrecorded_total",
                     "Denied attempts that are missing from the audit history, or recorded without an actor."),
-            gauge(
-                    "meshkit_access_admin_seconds",
-                    "Time until the last admin access expires; +Inf with a certificate."),
+            gauge("meshkit_access_admin_seconds", "Time until the last admin access expires; +Inf with a certificate."),
             gauge("meshkit_access_ending", "Tokens and bindings that expire within a week, excluding short-lived ones.")
                     .by("kind"),
             gauge("meshkit_jwt_keys", "Keys of the JWT issuer that are accepted."),
             gauge("meshkit_jwt_keys_age_seconds", "Time since the JWT issuer's keys were fetched."),
-            counter("meshkit_jwt_keys_fetched_total", "Attempts to fetch the JWT issuer's keys.").by("result"),
+            counter("meshkit_jwt_keys_fetched_total", "Attempts to fetch the JWT issuer's keys.")
+                    .by("result"),
             gauge(
                             "omnirelay_tls_certificate_expiry_seconds",
                             "Time until the node's own certificate expires; negative after that.")
@@ -69,8 +68,9 @@ final class CallFamilies {
             gauge("omnirelay_policy_violations", "Endpoints that violate the transport policy."),
             gauge("omnirelay_policy_warnings", "Transport policy findings that are warnings, not violations."),
             gauge("omnirelay_policy_exceptions", "Active transport policy exceptions."),
-            gauge("omnirelay_policy_downgrade_ratio", "Share of the allowed combinations of transport and encoding that"
-                    + " are downgrades."),
+            gauge(
+                    "omnirelay_policy_downgrade_ratio",
+                    "Share of the allowed combinations of transport and encoding that" + " are downgrades."),
             gauge("omnirelay_policy_exception_expiry_seconds", "Time until the next exception of a target expires.")
                     .by("target")
                     .formerly(

@@ -14,8 +14,9 @@ final class DiscoveryFamilies {
                     "meshkit_services",
                     "Services, roles included; 0 until there is a service record, or the node is asked for one."),
             gauge("meshkit_service_endpoints", "Endpoints that accept calls, summed over all services."),
-            gauge("meshkit_service_findings", "Services for which `mesh services status` reports a finding of this"
-                    + " kind.")
+            gauge(
+                            "meshkit_service_findings",
+                            "Services for which `mesh services status` reports a finding of this" + " kind.")
                     .by("kind"),
             gauge("meshkit_xds_streams", "Open xDS streams."),
             counter("meshkit_xds_responses_total", "xDS responses sent.").by("type"),

@@ -14,8 +14,7 @@ final class ProbeFamilies {
     static final List<MetricFamily> ALL = Stream.concat(
                     ProbeMetric.ALL.stream().map(ProbeFamilies::of),
                     Stream.of(gauge(
-                            "meshkit_experiment_active",
-                            "1 while the fault of an experiment is active on this node.")))
+                            "meshkit_experiment_active", "1 while the fault of an experiment is active on this node.")))
             .toList();
 
     private static MetricFamily of(ProbeMetric metric) {

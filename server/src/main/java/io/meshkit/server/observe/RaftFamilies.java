@@ -20,9 +20,7 @@ final class RaftFamilies {
             gauge("meshkit_raft_committed_index", "Index of the last entry that the node knows to be committed."),
             gauge("meshkit_raft_applied_index", "Index of the last entry that the node has applied."),
             gauge("meshkit_raft_snapshot_index", "Index of the last entry in the node's newest snapshot."),
-            gauge(
-                    "meshkit_raft_election_timeout_seconds",
-                    "Minimum election timeout."),
+            gauge("meshkit_raft_election_timeout_seconds", "Minimum election timeout."),
             gauge(
                             "meshkit_raft_troubled",
                             "1 while the member lags without progress, has no vote, or recovers lost data.")

@@ -16,11 +16,13 @@ final class RegionFamilies {
                     .by("role"),
             gauge("mesh_replication_epoch", "The failover epoch of the primary, as this region knows it."),
             gauge("mesh_replication_sequence", "Changes of replicated records that this region has."),
-            gauge("mesh_replication_lag_records", "Changes that the region has yet to receive from the primary, as last"
-                    + " known.")
+            gauge(
+                            "mesh_replication_lag_records",
+                            "Changes that the region has yet to receive from the primary, as last" + " known.")
                     .by("region"),
-            gauge("mesh_replication_lag_seconds", "Age of the oldest change that the region has yet to receive, as last"
-                    + " known.")
+            gauge(
+                            "mesh_replication_lag_seconds",
+                            "Age of the oldest change that the region has yet to receive, as last" + " known.")
                     .by("region"),
             gauge("mesh_replication_silent_seconds", "Time since the region last answered this node.")
                     .by("region"),

@@ -12,7 +12,8 @@ final class StateFamilies {
     private StateFamilies() {}
 
     static final List<MetricFamily> ALL = List.of(
-            gauge("meshkit_build_info", "Always 1; the labels give the node's id and version.").by("version", "node"),
+            gauge("meshkit_build_info", "Always 1; the labels give the node's id and version.")
+                    .by("version", "node"),
             gauge("meshkit_process_uptime_seconds", "Time since the process started."),
             gauge("meshkit_start_step_seconds", "How long each step of the node's start took.")
                     .by("step"),
@@ -73,6 +74,7 @@ final class StateFamilies {
             counter("meshkit_watch_event_bytes_total", "Their size."),
             counter("meshkit_watch_catch_ups_total", "Times that a watch was so slow that it had to read the store."),
             counter("meshkit_watch_refused_total", "Watches refused because too many were open."),
-            counter("meshkit_watch_compacted_total", "Watches refused because the journal no longer has their start"
-                    + " revision."));
+            counter(
+                    "meshkit_watch_compacted_total",
+                    "Watches refused because the journal no longer has their start" + " revision."));
 }

@@ -154,7 +154,10 @@ public final class LivePolicy implements ApplyListener {
                 .filter(finding -> !finding.rule().equals("exception-expired"))
                 .forEach(violations::add);
         if (!violations.isEmpty()) {
-            LOG.error("config document {} does not fit this node and is ignored: {}", PolicyRule.DOCUMENT, violations);
+            LOG.error(
+                    "config document {} conflicts with the settings of this node and is ignored: {}",
+                    PolicyRule.DOCUMENT,
+                    violations);
             metrics.ignored();
             state = IGNORED;
             return violations;

@@ -82,8 +82,8 @@ final class Backfill implements AutoCloseable {
                 throw cause;
             }
             if (!(signal instanceof WatchSignal.Connected)) {
-                throw RegistryException.of(ErrorCode.NO_QUORUM, "the copy was interrupted after"
-                        + " " + records + " records", "");
+                throw RegistryException.of(
+                        ErrorCode.NO_QUORUM, "the copy was interrupted after" + " " + records + " records", "");
             }
         }
     }

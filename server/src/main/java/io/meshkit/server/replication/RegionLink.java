@@ -165,9 +165,7 @@ final class RegionLink implements AutoCloseable {
         }
         if (!state.getReplication().getId().equals(own.getReplication().getId())) {
             throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "it is not part of this replication",
-                    "add it again, or remove it");
+                    ErrorCode.PRECONDITION_FAILED, "it is not part of this replication", "add it again, or remove it");
         }
         return reply;
     }

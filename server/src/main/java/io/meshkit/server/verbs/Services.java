@@ -109,8 +109,8 @@ public final class Services {
                 yield nodeVerbs::handle;
             }
             case VERB_KIND_WATCH ->
-                throw new IllegalStateException(verb.name() + " is a watch in a service that also has other kinds of"
-                        + " RPC");
+                throw new IllegalStateException(
+                        verb.name() + " is a watch in a service that also has other kinds of" + " RPC");
             case VERB_KIND_UNSPECIFIED, UNRECOGNIZED -> throw new IllegalStateException(verb.name() + " has no kind");
         };
     }

@@ -167,8 +167,8 @@ final class Watcher {
             return false;
         }
         if (item.revision() != next) {
-            throw new IllegalStateException("got revision"
-                    + " " + item.revision() + ", but revision " + next + " comes next");
+            throw new IllegalStateException(
+                    "got revision" + " " + item.revision() + ", but revision " + next + " comes next");
         }
         EncodedMessage message = item.message(filter, filterHash, tokens, withPrevious);
         if (message != null) {

@@ -56,7 +56,7 @@ class LeadershipFeedTest {
     }
 
     @Test
-    void scope_isFoundInAnyCase_andNoOtherIsTold() {
+    void scope_isFoundInAnyCase_andNoOtherIsRevealed() {
         LeadershipFeed feed = new LeadershipFeed(new ScopeFilter(" Placement "));
         assertThat(feed.of(state(record(led("placement", "n1", 7)), record(led("placement-2", "n1", 8)))))
                 .extracting(LeadershipEvent::getScope)

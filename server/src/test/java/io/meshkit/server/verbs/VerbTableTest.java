@@ -50,7 +50,7 @@ class VerbTableTest {
 
     private static String caller(Verb verb) {
         return verb.rule().getSelf()
-                ? OF_CREDENTIALS.getOrDefault(verb.name(), "whoever is authenticated")
+                ? OF_CREDENTIALS.getOrDefault(verb.name(), "any authenticated caller")
                 : "mesh." + verb.scope().name().substring("SCOPE_".length()).toLowerCase(Locale.ROOT);
     }
 

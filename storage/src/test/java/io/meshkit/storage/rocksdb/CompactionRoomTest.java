@@ -133,7 +133,7 @@ class CompactionRoomTest {
                 }
                 compaction.join();
             }
-            assertThat(seen).as("one under way, nearly done").isTrue();
+            assertThat(seen).as("one in flight, nearly done").isTrue();
         }
     }
 }

@@ -14,7 +14,7 @@ import io.netty.handler.codec.quic.QuicStreamChannel;
  */
 final class StreamGuard extends ChannelDuplexHandler {
     private final Runnable brokenOff;
-    private boolean told;
+    private boolean reported;
 
     /** @param brokenOff run once if the stream ends before its answer is complete, whichever side ends it */
     StreamGuard(Runnable brokenOff) {
@@ -51,8 +51,8 @@ final class StreamGuard extends ChannelDuplexHandler {
     }
 
     private void report() {
-        if (!told) {
-            told = true;
+        if (!reported) {
+            reported = true;
             brokenOff.run();
         }
     }

@@ -23,11 +23,11 @@ class RestOverHttp3Test extends RestOnEveryTransportContract {
     }
 
     @Override
-    protected Told send(Ask ask) throws Exception {
+    protected Notifications send(Ask ask) throws Exception {
         Http3Headers head = RawHttp3.head(ask.method(), ask.path());
         ask.headers().forEach(head::add);
         RawHttp3.Answer answer = client.send(head, ask.body()).get(30, TimeUnit.SECONDS);
-        return new Told(answer.status(), answer.headers(), answer.body());
+        return new Notifications(answer.status(), answer.headers(), answer.body());
     }
 
     @Test

@@ -56,10 +56,10 @@ public final class Growth {
         long began = System.nanoTime();
         Fill.keys(driver, from, shards, stamps, run.progress().of(shards - from));
         double seconds = (System.nanoTime() - began) / 1e9;
-        IdleWait.Outcome calm = IdleWait.await(run.nodes(), plan.calmWithin());
-        run.say("%,d shards: written in %.1f s; the nodes: %s", shards, seconds, calm.describe());
+        IdleWait.Outcome idle = IdleWait.await(run.nodes(), plan.idleWithin());
+        run.say("%,d shards: written in %.1f s; the nodes: %s", shards, seconds, idle.describe());
         SizeStep step = new SizeStep(
-                shards, shards - from, seconds, calm, List.of(), run.nodes().dataBytes());
+                shards, shards - from, seconds, idle, List.of(), run.nodes().dataBytes());
         run.save(step);
         Runner runner = new Runner(
                 new Plan(

@@ -22,7 +22,7 @@ public record GrowthPlan(
         int valueBytes,
         List<Integer> watchers,
         int rate,
-        Duration calmWithin) {
+        Duration idleWithin) {
     /** This many watchers receive each change: deliveries per second are this times the rate, however many watch. */
     static final int WATCHERS_PER_NAMESPACE = 10;
 

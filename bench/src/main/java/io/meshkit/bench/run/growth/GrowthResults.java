@@ -113,7 +113,7 @@ public final class GrowthResults {
         json.add("watchers", GSON.toJsonTree(plan.watchers()));
         json.addProperty("watchersPerNamespace", GrowthPlan.WATCHERS_PER_NAMESPACE);
         json.addProperty("rate", plan.rate());
-        json.addProperty("calmWithinMs", plan.calmWithin().toMillis());
+        json.addProperty("calmWithinMs", plan.idleWithin().toMillis());
         return json;
     }
 
@@ -122,7 +122,7 @@ public final class GrowthResults {
         json.addProperty("shards", step.shards());
         json.addProperty("written", step.written());
         json.addProperty("fillSeconds", step.fillSeconds());
-        json.add("calm", calmJson(step.calm()));
+        json.add("calm", idleJson(step.idle()));
         JsonArray works = new JsonArray();
         step.samples().forEach(sample -> {
             JsonObject work = new JsonObject();
@@ -147,11 +147,11 @@ public final class GrowthResults {
         return json;
     }
 
-    private static JsonObject calmJson(IdleWait.Outcome calm) {
+    private static JsonObject idleJson(IdleWait.Outcome idle) {
         JsonObject json = new JsonObject();
-        json.addProperty("seconds", calm.seconds());
-        json.addProperty("cores", Results.known(calm.cores()));
-        json.addProperty("reached", Double.isNaN(calm.cores()) ? null : calm.reached());
+        json.addProperty("seconds", idle.seconds());
+        json.addProperty("cores", Results.known(idle.cores()));
+        json.addProperty("reached", Double.isNaN(idle.cores()) ? null : idle.reached());
         return json;
     }
 
@@ -159,7 +159,7 @@ public final class GrowthResults {
         JsonObject json = new JsonObject();
         json.addProperty("watchers", step.watchers());
         json.addProperty("namespaces", step.namespaces());
-        json.add("calm", calmJson(step.calm()));
+        json.add("calm", idleJson(step.idle()));
         json.add("sample", GSON.toJsonTree(step.sample()));
         json.addProperty("failure", step.failure());
         json.addProperty("clientRssBytes", step.clientRssBytes() == 0 ? null : step.clientRssBytes());

@@ -92,7 +92,7 @@ public final class GrowthTable {
                 number("%,.0f", step.shards()),
                 number("%,.0f", step.written()),
                 number("%.1f", step.fillSeconds()),
-                calm(step.calm()),
+                idle(step.idle()),
                 most(rss),
                 sum(rss),
                 most(step.dataBytes()),
@@ -121,11 +121,11 @@ public final class GrowthTable {
                 Integer.toString(sample.wrong()));
     }
 
-    private static String calm(IdleWait.Outcome calm) {
-        if (Double.isNaN(calm.cores())) {
+    private static String idle(IdleWait.Outcome idle) {
+        if (Double.isNaN(idle.cores())) {
             return UNKNOWN;
         }
-        return number(calm.reached() ? "%.0f" : "not within %.0f", calm.seconds());
+        return number(idle.reached() ? "%.0f" : "not within %.0f", idle.seconds());
     }
 
     private static String most(Collection<Long> bytes) {

@@ -79,17 +79,17 @@ public final class GrowthWatches {
     }
 
     private WatchStep step(int watchers) throws InterruptedException {
-        IdleWait.Outcome calm = IdleWait.await(run.nodes(), plan.calmWithin());
+        IdleWait.Outcome idle = IdleWait.await(run.nodes(), plan.idleWithin());
         int namespaces = GrowthPlan.namespaces(watchers);
-        run.say("%,d watchers of %,d namespaces; the nodes: %s", watchers, namespaces, calm.describe());
+        run.say("%,d watchers of %,d namespaces; the nodes: %s", watchers, namespaces, idle.describe());
         try {
             WatchSample sample = measure.of(watchers, datasets(namespaces));
-            return new WatchStep(watchers, namespaces, calm, sample, "", clientRss());
+            return new WatchStep(watchers, namespaces, idle, sample, "", clientRss());
         } catch (RegistryException | IllegalStateException e) {
             String message = String.valueOf(e.getMessage());
             boolean refused = message.contains("RESOURCE_EXHAUSTED") || message.contains("OVERLOADED");
             String failure = refused ? message + ". " + WATCHERS_MAX_HINT : message;
-            return new WatchStep(watchers, namespaces, calm, null, failure, clientRss());
+            return new WatchStep(watchers, namespaces, idle, null, failure, clientRss());
         }
     }
 

@@ -54,9 +54,9 @@ final class IdleWait {
         while (true) {
             double cores = window.cores();
             long waited = nanoTime.getAsLong() - began;
-            boolean calm = cores < CORES;
-            if (calm || waited >= within.toNanos()) {
-                return new Outcome(waited / 1e9, cores, calm);
+            boolean idle = cores < CORES;
+            if (idle || waited >= within.toNanos()) {
+                return new Outcome(waited / 1e9, cores, idle);
             }
         }
     }

@@ -17,14 +17,14 @@ record SizeStep(
         int shards,
         int written,
         double fillSeconds,
-        IdleWait.Outcome calm,
+        IdleWait.Outcome idle,
         List<Sample> samples,
         List<Long> dataBytes) {
 
     SizeStep with(Sample sample) {
         List<Sample> more = new ArrayList<>(samples);
         more.add(sample);
-        return new SizeStep(shards, written, fillSeconds, calm, List.copyOf(more), dataBytes);
+        return new SizeStep(shards, written, fillSeconds, idle, List.copyOf(more), dataBytes);
     }
 
     /** The most that each local node was seen with at the end of a measurement, by its name. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 record WatchStep(
         int watchers,
         int namespaces,
-        IdleWait.Outcome calm,
+        IdleWait.Outcome idle,
         @Nullable WatchSample sample,
         String failure,
         long clientRssBytes) {

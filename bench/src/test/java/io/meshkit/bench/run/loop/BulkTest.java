@@ -18,11 +18,11 @@ class BulkTest {
 
     @Test
     void forEach_doesEachOnceInOrder_andReportsHowMany() throws InterruptedException {
-        List<Integer> told = new ArrayList<>();
-        Bulk.forEach(5, 2, this::end, failure -> false, told::add);
+        List<Integer> reported = new ArrayList<>();
+        Bulk.forEach(5, 2, this::end, failure -> false, reported::add);
         assertThat(begun).containsExactly(0, 1, 2, 3, 4);
-        assertThat(told).containsExactly(0, 1, 2, 3, 4);
-        Bulk.forEach(0, 2, this::end, failure -> false, told::add);
+        assertThat(reported).containsExactly(0, 1, 2, 3, 4);
+        Bulk.forEach(0, 2, this::end, failure -> false, reported::add);
         assertThat(begun).hasSize(5);
     }
 

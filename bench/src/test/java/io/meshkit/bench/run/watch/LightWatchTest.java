@@ -65,7 +65,7 @@ class LightWatchTest {
         assertThat(bookmark.revision()).isEqualTo(7);
     }
 
-    private static Sequence told(long... revisions) {
+    private static Sequence reported(long... revisions) {
         Sequence sequence = new Sequence();
         for (long revision : revisions) {
             sequence.add(revision);
@@ -77,13 +77,13 @@ class LightWatchTest {
     void sequence_lostDoubledOrSwapped_isNotTheJournals() {
         List<Long> journal = List.of(3L, 4L, 7L, 9L);
 
-        assertThat(told(3, 4, 7, 9).equalsAll(journal)).isTrue();
-        assertThat(told(3, 4, 9).equalsAll(journal)).as("lost").isFalse();
-        assertThat(told(3, 4, 4, 7, 9).equalsAll(journal)).as("doubled").isFalse();
-        assertThat(told(3, 7, 4, 9).equalsAll(journal)).as("swapped").isFalse();
-        assertThat(told(3, 4, 8, 9).equalsAll(journal)).as("another one").isFalse();
-        assertThat(told().equalsAll(journal)).isFalse();
-        assertThat(told(3, 7, 4, 4).disorders()).isEqualTo(2);
+        assertThat(reported(3, 4, 7, 9).equalsAll(journal)).isTrue();
+        assertThat(reported(3, 4, 9).equalsAll(journal)).as("lost").isFalse();
+        assertThat(reported(3, 4, 4, 7, 9).equalsAll(journal)).as("doubled").isFalse();
+        assertThat(reported(3, 7, 4, 9).equalsAll(journal)).as("swapped").isFalse();
+        assertThat(reported(3, 4, 8, 9).equalsAll(journal)).as("another one").isFalse();
+        assertThat(reported().equalsAll(journal)).isFalse();
+        assertThat(reported(3, 7, 4, 4).disorders()).isEqualTo(2);
     }
 
     @Test

@@ -79,9 +79,8 @@ public final class AccessCommand {
         @Option(
                 names = "--name",
                 paramLabel = "NAME",
-                description =
-                        "Check for this record (NAMESPACE/SHARD for a shard). If it exists, its current"
-                                + " fields are used.")
+                description = "Check for this record (NAMESPACE/SHARD for a shard). If it exists, its current"
+                        + " fields are used.")
         @Nullable
         String name;
 
@@ -97,8 +96,10 @@ public final class AccessCommand {
         @Nullable
         String peerRole;
 
-        @Option(names = "--label", paramLabel = "KEY=VALUE", description =
-                "Check for a record with this label. Repeatable.")
+        @Option(
+                names = "--label",
+                paramLabel = "KEY=VALUE",
+                description = "Check for a record with this label. Repeatable.")
         @Nullable
         Map<String, String> labels;
 
@@ -138,7 +139,9 @@ public final class AccessCommand {
                     List<String> groups,
             @Mixin Target target) {
         if (groups != null && principal == null) {
-            throw OptionValues.invalid("--group", String.join(",", groups),
+            throw OptionValues.invalid(
+                    "--group",
+                    String.join(",", groups),
                     "--principal with --group; your own groups come from your credential");
         }
         CanIRequest request = target.of(verb)

@@ -13,26 +13,26 @@ import picocli.CommandLine.Option;
 
 /** A binding's fields as options. */
 final class BindingFields {
-    @Option(names = "--file", paramLabel = "FILE", description =
-            "Read the fields from a YAML or JSON file; - for standard input.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
     @Option(
             names = "--id",
             paramLabel = "ID",
-            description =
-                    "Binding id; an existing binding with this id is replaced. Default: derived from the"
-                            + " binding's fields.")
+            description = "Binding id; an existing binding with this id is replaced. Default: derived from the"
+                    + " binding's fields.")
     @Nullable
     String id;
 
     @Option(
             names = "--principal",
             paramLabel = "PRINCIPAL",
-            description =
-                    "Principal that gets the role, as named in the audit history; for a client certificate,"
-                            + " its SPIFFE id.")
+            description = "Principal that gets the role, as named in the audit history; for a client certificate,"
+                    + " its SPIFFE id.")
     @Nullable
     String principal;
 
@@ -86,8 +86,10 @@ final class BindingFields {
     @Nullable
     String expiresAt;
 
-    @Option(names = "--label", paramLabel = "KEY=VALUE", description =
-            "Label to set on the binding itself. Repeatable.")
+    @Option(
+            names = "--label",
+            paramLabel = "KEY=VALUE",
+            description = "Label to set on the binding itself. Repeatable.")
     @Nullable
     Map<String, String> labels;
 
@@ -129,10 +131,10 @@ final class BindingFields {
             binding.getMetaBuilder().putAllLabels(labels);
         }
         if (binding.getSubjectCase() == Binding.SubjectCase.SUBJECT_NOT_SET) {
-            throw OptionValues.invalid("--principal", "", "--principal or --group");
+            throw OptionValues.missing("--principal", "--principal or --group");
         }
         if (binding.getRole().isEmpty()) {
-            throw OptionValues.invalid("--role", "", "the role to grant, for example mesh.read");
+            throw OptionValues.missing("--role", "the role to grant, for example mesh.read");
         }
         return binding.build();
     }

@@ -37,15 +37,15 @@ public final class BindingsCommand {
     @Command(description = "Lists bindings in order of id.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--principal", paramLabel = "PRINCIPAL", description =
-                    "Filter by principal (exact match).") @Nullable
+            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Filter by principal (exact match).")
+                    @Nullable
                     String principal,
-            @Option(names = "--group", paramLabel = "GROUP", description =
-                    "Filter by group (exact match).") @Nullable String group,
-            @Option(names = "--role", paramLabel = "ROLE", description =
-                    "Filter by role (exact match).") @Nullable String role,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id.") @Nullable String search) {
+            @Option(names = "--group", paramLabel = "GROUP", description = "Filter by group (exact match).") @Nullable
+                    String group,
+            @Option(names = "--role", paramLabel = "ROLE", description = "Filter by role (exact match).") @Nullable
+                    String role,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
+                    String search) {
         return access.mesh.list(
                 AccessServiceGrpc.getListBindingsMethod(),
                 ListBindingsRequest.newBuilder()

@@ -40,9 +40,8 @@ public final class RestoreCommand implements Callable<Integer> {
 
     @Parameters(
             paramLabel = "ACCESS-FILE",
-            description =
-                    "The file set as access.file in the node's server.yaml; for `quorum up`, access.yaml in the"
-                            + " quorum's directory.")
+            description = "The file set as access.file in the node's server.yaml; for `quorum up`, access.yaml in the"
+                    + " quorum's directory.")
     Path accessFile;
 
     @Option(

@@ -39,8 +39,8 @@ public final class RolesCommand {
     @Command(description = "Lists roles in order of name, without the built-in ones.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the name.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the name.")
+                    @Nullable
                     String search) {
         return access.mesh.list(
                 AccessServiceGrpc.getListRolesMethod(),
@@ -67,10 +67,9 @@ public final class RolesCommand {
             @Option(
                             names = "--permission",
                             paramLabel = "SCOPE[:VERB,...]",
-                            description =
-                                    "Permission to include, for example mesh.read or"
-                                            + " mesh.operate:CordonPeer,UncordonPeer. Repeatable; the role allows"
-                                            + " whatever any of them allows.")
+                            description = "Permission to include, for example mesh.read or"
+                                    + " mesh.operate:CordonPeer,UncordonPeer. Repeatable; the role allows"
+                                    + " whatever any of them allows.")
                     @Nullable
                     List<String> permissions,
             @Option(names = "--description", paramLabel = "TEXT") @Nullable String description,

@@ -99,9 +99,8 @@ public final class TeamCommand implements Callable<Integer> {
             names = "--role",
             paramLabel = "ROLE",
             split = ",",
-            description =
-                    "The peer role in which a service registers. A worker needs it only if it also registers"
-                            + " as a service.")
+            description = "The peer role in which a service registers. A worker needs it only if it also registers"
+                    + " as a service.")
     @Nullable
     List<String> roles;
 
@@ -125,13 +124,14 @@ public final class TeamCommand implements Callable<Integer> {
             names = "--context-out",
             paramLabel = "DIR",
             required = true,
-            description =
-                    "Directory for client.yaml, the token and the CA certificate. Only the team should be"
-                            + " able to read it.")
+            description = "Directory for client.yaml, the token and the CA certificate. Only the team should be"
+                    + " able to read it.")
     Path directory;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description =
-            "Reason for the change, recorded in the audit history.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason for the change, recorded in the audit history.")
     String reason = "";
 
     @Option(names = "--ticket", paramLabel = "TICKET", description = "Change ticket, recorded in the audit history.")

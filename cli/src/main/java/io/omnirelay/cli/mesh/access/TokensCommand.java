@@ -43,13 +43,13 @@ public final class TokensCommand {
     @Command(description = "Lists tokens in order of id, without their secrets.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--principal", paramLabel = "PRINCIPAL", description =
-                    "Filter by principal (exact match).") @Nullable
+            @Option(names = "--principal", paramLabel = "PRINCIPAL", description = "Filter by principal (exact match).")
+                    @Nullable
                     String principal,
-            @Option(names = "--batch", paramLabel = "ID", description =
-                    "Filter by batch (exact match).") @Nullable String batch,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id.") @Nullable String search,
+            @Option(names = "--batch", paramLabel = "ID", description = "Filter by batch (exact match).") @Nullable
+                    String batch,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
+                    String search,
             @Option(
                             names = "--ending-within",
                             paramLabel = "TIME",
@@ -118,8 +118,8 @@ public final class TokensCommand {
                 "The token has the permissions bound to its principal and groups; see bindings grant."
             })
     int issue(
-            @Parameters(paramLabel = "PRINCIPAL", description =
-                    "The principal that the token authenticates as.") String principal,
+            @Parameters(paramLabel = "PRINCIPAL", description = "The principal that the token authenticates as.")
+                    String principal,
             @Option(
                             names = "--group",
                             paramLabel = "GROUP",
@@ -127,11 +127,16 @@ public final class TokensCommand {
                             description = "A group that the token's bearer belongs to. Repeatable.")
                     @Nullable
                     List<String> groups,
-            @Option(names = "--ttl", paramLabel = "TIME", description =
-                    "Lifetime of the token: 1s to 366d. Default: 30d.") @Nullable
+            @Option(
+                            names = "--ttl",
+                            paramLabel = "TIME",
+                            description = "Lifetime of the token: 1s to 366d. Default: 30d.")
+                    @Nullable
                     String ttl,
-            @Option(names = "--batch", paramLabel = "ID", description =
-                    "Batch name; the tokens of a batch can be revoked together.")
+            @Option(
+                            names = "--batch",
+                            paramLabel = "ID",
+                            description = "Batch name; the tokens of a batch can be revoked together.")
                     @Nullable
                     String batch,
             @Option(
@@ -188,8 +193,8 @@ public final class TokensCommand {
 
     @Command(name = "revoke-batch", description = "Revokes all tokens of a batch in one revision.")
     int revokeBatch(
-            @Parameters(paramLabel = "BATCH", description =
-                    "The batch name that was used with issue --batch.") String batch,
+            @Parameters(paramLabel = "BATCH", description = "The batch name that was used with issue --batch.")
+                    String batch,
             @Option(names = "--force", description = RolesCommand.FORCE) boolean force,
             @Mixin MutationFlags flags) {
         flags.confirm("revoke", batch, access.mesh.streams());

@@ -64,8 +64,8 @@ public final class AuditCommand {
                             description = "With --kind: the record's name (NAMESPACE/SHARD for a shard).")
                     @Nullable
                     String name,
-            @Option(names = "--verb", paramLabel = "VERB", description =
-                    "Filter by RPC, for example CordonPeer.") @Nullable
+            @Option(names = "--verb", paramLabel = "VERB", description = "Filter by RPC, for example CordonPeer.")
+                    @Nullable
                     String verb,
             @Option(names = "--request-id", paramLabel = "ID") @Nullable String requestId,
             @Option(names = "--ticket", paramLabel = "TICKET") @Nullable String ticket,
@@ -151,9 +151,8 @@ public final class AuditCommand {
             @Option(
                             names = "--after",
                             paramLabel = "REVISION=HASH",
-                            description =
-                                    "Start after this revision and hash, as printed by an earlier verification."
-                                            + " Default: start at the oldest entry.")
+                            description = "Start after this revision and hash, as printed by an earlier verification."
+                                    + " Default: start at the oldest entry.")
                     @Nullable
                     String after) {
         AuditVerification.Link link = after == null ? null : AuditVerification.Link.parse("--after", after);
@@ -172,11 +171,16 @@ public final class AuditCommand {
                         + " form; see verify."
             })
     int export(
-            @Option(names = "--from", paramLabel = "REVISION", description =
-                    "First revision, inclusive. Default: the oldest retained.")
+            @Option(
+                            names = "--from",
+                            paramLabel = "REVISION",
+                            description = "First revision, inclusive. Default: the oldest retained.")
                     long from,
-            @Option(names = "--to", paramLabel = "REVISION", description =
-                    "Last revision, inclusive. Default: the newest.") long to,
+            @Option(
+                            names = "--to",
+                            paramLabel = "REVISION",
+                            description = "Last revision, inclusive. Default: the newest.")
+                    long to,
             @Mixin AuditPeriod period,
             @Option(
                             names = {"-o", "--file"},
@@ -188,8 +192,8 @@ public final class AuditCommand {
             throw OptionValues.invalid("--output", "yaml", "json or omit the option; an export is always JSON lines");
         }
         if (from < 0 || to < 0 || (to > 0 && from > to)) {
-            throw OptionValues.invalid("--from", from + ", --to: '" + to,
-                    "revisions of 1 or more, with --from not above --to");
+            throw OptionValues.invalid(
+                    "--from and --to", from + " to " + to, "revisions of 1 or more, with --from not above --to");
         }
         try (Session session = mesh.sessionOfOneRegion()) {
             AuditWalk walk = new AuditWalk(session);

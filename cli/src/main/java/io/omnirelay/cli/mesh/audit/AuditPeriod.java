@@ -18,8 +18,10 @@ final class AuditPeriod {
             description = "Only entries at or after this time: 2027-01-31T12:00:00Z, or an age such as 15m, 12h, 30d.")
     private @Nullable String since;
 
-    @Option(names = "--until", paramLabel = TIME, description =
-            "Only entries before this time; same format as --since.")
+    @Option(
+            names = "--until",
+            paramLabel = TIME,
+            description = "Only entries before this time; same format as --since.")
     private @Nullable String until;
 
     @Option(

@@ -41,8 +41,11 @@ final class AuditReport {
                 ? "no entries to verify"
                 : "verified " + verified.entries() + " entries, revisions " + verified.from() + "–"
                         + verified.end().revision();
-        streams.out().println(what + (verified.oldestTaken() ?
-                "; the oldest entry's hash could not be recomputed and was taken as is" : ""));
+        streams.out()
+                .println(what
+                        + (verified.oldestTaken()
+                                ? "; the oldest entry's hash could not be recomputed and was taken as is"
+                                : ""));
         streams.out()
                 .println("to continue from here: --after " + verified.end().revision() + "="
                         + verified.end().hex());

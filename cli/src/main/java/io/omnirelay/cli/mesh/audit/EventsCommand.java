@@ -67,10 +67,7 @@ public final class EventsCommand implements Callable<Integer> {
     @Nullable
     String search;
 
-    @Option(
-            names = "--from-revision",
-            paramLabel = "N",
-            description = "Start at this revision. Default: the next one.")
+    @Option(names = "--from-revision", paramLabel = "N", description = "Start at this revision. Default: the next one.")
     @Nullable
     Long fromRevision;
 
@@ -81,8 +78,9 @@ public final class EventsCommand implements Callable<Integer> {
     @Option(names = "--initial-state", description = "Start with the current state of every record.")
     boolean initialState;
 
-    @Option(names = "--until-synced", description =
-            "Exit after showing all changes that were acknowledged before the start.")
+    @Option(
+            names = "--until-synced",
+            description = "Exit after showing all changes that were acknowledged before the start.")
     boolean untilSynced;
 
     @Override

@@ -69,9 +69,8 @@ public final class SnapshotCommand {
             @Option(
                             names = "--full-every",
                             paramLabel = "DURATION",
-                            description =
-                                    "For a directory: save a new full backup when the last one is this old."
-                                            + " Default: 7d.")
+                            description = "For a directory: save a new full backup when the last one is this old."
+                                    + " Default: 7d.")
                     @Nullable
                     String fullEvery,
             @Option(
@@ -110,8 +109,8 @@ public final class SnapshotCommand {
         }
         Streams streams = mesh.streams();
         if (isStandardOutput && streams.outTerminal()) {
-            throw OptionValues.invalid("FILE|DIR", "-",
-                    "a file, or redirect standard output to a pipe or a file; a backup is binary");
+            throw OptionValues.invalid(
+                    "FILE|DIR", "-", "a file, or redirect standard output to a pipe or a file; a backup is binary");
         }
         try (Session session = Session.ofOneRegion(mesh.global(), streams, TIMEOUT_DEFAULT)) {
             SnapshotSaving saving = new SnapshotSaving(session, mesh.streams(), bytesPerSecond);
@@ -208,12 +207,17 @@ public final class SnapshotCommand {
     @Command(
             description = "Reports the age of the newest backup and checks that it can be restored; for monitoring.",
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:The backup is recent enough.",
-                    "1:The backup is older than --max-age, or cannot be restored."})
+            exitCodeList = {
+                "0:The backup is recent enough.",
+                "1:The backup is older than --max-age, or cannot be restored."
+            })
     int status(
             @Parameters(paramLabel = "FILE|DIR") Path source,
-            @Option(names = "--max-age", paramLabel = "DURATION", description =
-                    "Maximum age of the newest backup. Default: 1d.") @Nullable
+            @Option(
+                            names = "--max-age",
+                            paramLabel = "DURATION",
+                            description = "Maximum age of the newest backup. Default: 1d.")
+                    @Nullable
                     String maxAge) {
         Duration limit = maxAge == null ? Duration.ofDays(1) : OptionValues.duration("--max-age", maxAge);
         try (BackupFolder folder = open(source)) {
@@ -255,8 +259,8 @@ public final class SnapshotCommand {
             description =
                     "Checks every backup, rebuilds the records, and compares them with the registry's content hash.",
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {
-                    "0:Verification succeeded.", "1:A file is damaged, or the newest backup cannot be restored."})
+            exitCodeList = {"0:Verification succeeded.", "1:A file is damaged, or the newest backup cannot be restored."
+            })
     int verify(@Parameters(paramLabel = "FILE|DIR") Path source) {
         try (BackupFolder folder = open(source)) {
             List<BackupCheck> checks = BackupCheck.of(folder);

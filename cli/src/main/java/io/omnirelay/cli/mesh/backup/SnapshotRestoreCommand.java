@@ -79,22 +79,21 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
     @Option(
             names = "--history",
             paramLabel = "ID",
-            description =
-                    "History to restore if the directory has several. Default: the newest of this quorum,"
-                            + " otherwise the newest.")
+            description = "History to restore if the directory has several. Default: the newest of this quorum,"
+                    + " otherwise the newest.")
     @Nullable
     String history;
 
-    @Option(names = "--replace", description =
-            "Restore even if the registry has records. They are first saved to the --former file.")
+    @Option(
+            names = "--replace",
+            description = "Restore even if the registry has records. They are first saved to the --former file.")
     boolean replace;
 
     @Option(
             names = "--former",
             paramLabel = "FILE",
-            description =
-                    "File for the backup of the replaced records. Default: before-restore-TIME.backup in the"
-                            + " current directory.")
+            description = "File for the backup of the replaced records. Default: before-restore-TIME.backup in the"
+                    + " current directory.")
     @Nullable
     Path former;
 
@@ -109,8 +108,10 @@ public final class SnapshotRestoreCommand implements Callable<Integer> {
                     "Do not wait for the leases of the backup's leaders and workers. Use only if they have stopped.")
     boolean skipLeaseWait;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description =
-            "Reason for the change, recorded in the audit history.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason for the change, recorded in the audit history.")
     @Nullable
     String reason;
 

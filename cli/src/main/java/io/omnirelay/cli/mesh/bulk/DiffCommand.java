@@ -14,8 +14,10 @@ import picocli.CommandLine.ParentCommand;
         name = "diff",
         description = "Shows what apply would change; changes nothing.",
         exitCodeListHeading = "Exit codes:%n",
-        exitCodeList = {"0:The registry matches the file.",
-                "1:There are differences.", "2 and more:The comparison failed."
+        exitCodeList = {
+            "0:The registry matches the file.",
+            "1:There are differences.",
+            "2 and more:The comparison failed."
         })
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class DiffCommand implements Callable<Integer> {

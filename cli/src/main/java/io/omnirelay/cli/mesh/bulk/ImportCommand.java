@@ -29,9 +29,7 @@ public final class ImportCommand implements Callable<Integer> {
     @Parameters(paramLabel = "FILE", description = "YAML or JSON file of kind Mesh; - for standard input.")
     String file;
 
-    @Option(
-            names = "--dry-run",
-            description = "Show each record that would change, without changing anything.")
+    @Option(names = "--dry-run", description = "Show each record that would change, without changing anything.")
     boolean dryRun;
 
     @Option(names = "--skip-existing", description = "Skip records that exist and differ.")

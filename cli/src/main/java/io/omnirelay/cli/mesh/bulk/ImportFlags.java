@@ -51,13 +51,17 @@ final class ImportFlags {
             description = "Number of records in flight, 1–1024. Default: ${DEFAULT-VALUE}.")
     int concurrency = 32;
 
-    @Option(names = "--import-id", paramLabel = "ID", description =
-            "Id of the import; reuse it to resume an interrupted one. Default: a new id.")
+    @Option(
+            names = "--import-id",
+            paramLabel = "ID",
+            description = "Id of the import; reuse it to resume an interrupted one. Default: a new id.")
     @Nullable
     String importId;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description =
-            "Reason recorded in the audit history. Default: import of FILE.")
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            description = "Reason recorded in the audit history. Default: import of FILE.")
     @Nullable
     String reason;
 

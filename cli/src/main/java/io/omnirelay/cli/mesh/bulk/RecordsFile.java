@@ -8,8 +8,10 @@ import picocli.CommandLine.Parameters;
 
 /** The file of a command, given as an argument or by the option that kubectl has for it. */
 final class RecordsFile {
-    @Parameters(arity = "0..1", paramLabel = "FILE", description =
-            "YAML or JSON file of kind Mesh; - for standard input.")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "FILE",
+            description = "YAML or JSON file of kind Mesh; - for standard input.")
     @Nullable
     String argument;
 

@@ -85,12 +85,16 @@ public final class BootstrapCommand {
         @Option(names = "--cluster", paramLabel = "ID", description = "The cluster that the workload belongs to.")
         String cluster = "";
 
-        @Option(names = "--environment", paramLabel = "NAME", description =
-                "The workload's environment, for example production.")
+        @Option(
+                names = "--environment",
+                paramLabel = "NAME",
+                description = "The workload's environment, for example production.")
         String environment = "";
 
-        @Option(names = "--label", paramLabel = "KEY=VALUE", description =
-                "Label to set on each certificate. Repeatable.")
+        @Option(
+                names = "--label",
+                paramLabel = "KEY=VALUE",
+                description = "Label to set on each certificate. Repeatable.")
         @Nullable
         Map<String, String> labels;
 
@@ -103,7 +107,7 @@ public final class BootstrapCommand {
 
         private IssueJoinTokenRequest ofWorkload() {
             if (role == null) {
-                throw OptionValues.invalid("--role", "", "--role for a workload, or --member for a member");
+                throw OptionValues.missing("--role", "--role for a workload, or --member for a member");
             }
             if (hosts != null) {
                 throw OptionValues.invalid("--host", String.join(",", hosts), "--host only together with --member");
@@ -122,7 +126,7 @@ public final class BootstrapCommand {
                 throw OptionValues.invalid("--member", node, "--member without --role, --peer and --spiffe-id");
             }
             if (hosts == null) {
-                throw OptionValues.invalid("--host", "", "the member's host names and addresses with --host");
+                throw OptionValues.missing("--host", "the member's host names and addresses with --host");
             }
             return IssueJoinTokenRequest.newBuilder()
                     .setMember(MemberIdentity.newBuilder().setNode(node).addAllHosts(hosts))
@@ -132,12 +136,16 @@ public final class BootstrapCommand {
 
     /** The limits of a token's use, and what must be presented with it. */
     static final class Bounds {
-        @Option(names = "--uses", paramLabel = "N", description =
-                "How many times the token can be used, 1 to 10000. Default: 1.")
+        @Option(
+                names = "--uses",
+                paramLabel = "N",
+                description = "How many times the token can be used, 1 to 10000. Default: 1.")
         int uses = 1;
 
-        @Option(names = "--ttl", paramLabel = "TIME", description =
-                "Lifetime of the join token: 1s to 30d. Default: 1h.")
+        @Option(
+                names = "--ttl",
+                paramLabel = "TIME",
+                description = "Lifetime of the join token: 1s to 30d. Default: 1h.")
         @Nullable
         String ttl;
 
@@ -148,8 +156,10 @@ public final class BootstrapCommand {
         @Nullable
         String lifetime;
 
-        @Option(names = "--batch", paramLabel = "ID", description =
-                "Batch name; the tokens of a batch can be revoked together.")
+        @Option(
+                names = "--batch",
+                paramLabel = "ID",
+                description = "Batch name; the tokens of a batch can be revoked together.")
         String batch = "";
 
         @Option(
@@ -228,17 +238,22 @@ public final class BootstrapCommand {
         }
     }
 
-    @Command(description = {
-            "Lists join tokens in order of id, without their secrets.",
-                    "Tokens that are no longer usable stay listed for a day."})
+    @Command(
+            description = {
+                "Lists join tokens in order of id, without their secrets.",
+                "Tokens that are no longer usable stay listed for a day."
+            })
     int tokens(
             @Mixin ListFlags flags,
-            @Option(names = "--role", paramLabel = "ROLE", description =
-                    "Filter by role (exact match).") @Nullable String role,
-            @Option(names = "--batch", paramLabel = "ID", description =
-                    "Filter by batch (exact match).") @Nullable String batch,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id or the SPIFFE id.") @Nullable
+            @Option(names = "--role", paramLabel = "ROLE", description = "Filter by role (exact match).") @Nullable
+                    String role,
+            @Option(names = "--batch", paramLabel = "ID", description = "Filter by batch (exact match).") @Nullable
+                    String batch,
+            @Option(
+                            names = "--search",
+                            paramLabel = "TEXT",
+                            description = "Filter by a substring of the id or the SPIFFE id.")
+                    @Nullable
                     String search) {
         try (Session session = mesh.session()) {
             mesh.list(
@@ -274,8 +289,8 @@ public final class BootstrapCommand {
             })
     int revokeToken(
             @Parameters(paramLabel = "ID", arity = "0..1", description = ID) @Nullable String id,
-            @Option(names = "--batch", paramLabel = "ID", description =
-                    "Revoke all tokens of this batch instead.") @Nullable
+            @Option(names = "--batch", paramLabel = "ID", description = "Revoke all tokens of this batch instead.")
+                    @Nullable
                     String batch,
             @Mixin MutationFlags flags) {
         if (id != null && batch == null) {
@@ -304,17 +319,25 @@ public final class BootstrapCommand {
     @Command(description = "Lists the certificates issued for join tokens, in order of serial number.")
     int certificates(
             @Mixin ListFlags flags,
-            @Option(names = "--spiffe-id", paramLabel = "ID", description =
-                    "Filter by SPIFFE id (exact match).") @Nullable
+            @Option(names = "--spiffe-id", paramLabel = "ID", description = "Filter by SPIFFE id (exact match).")
+                    @Nullable
                     String spiffeId,
-            @Option(names = "--token", paramLabel = "ID", description =
-                    "Only certificates issued with this join token.") @Nullable
+            @Option(
+                            names = "--token",
+                            paramLabel = "ID",
+                            description = "Only certificates issued with this join token.")
+                    @Nullable
                     String token,
-            @Option(names = "--batch", paramLabel = "ID", description =
-                    "Only certificates issued with tokens of this batch.") @Nullable
+            @Option(
+                            names = "--batch",
+                            paramLabel = "ID",
+                            description = "Only certificates issued with tokens of this batch.")
+                    @Nullable
                     String batch,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the serial number or SPIFFE id.")
+            @Option(
+                            names = "--search",
+                            paramLabel = "TEXT",
+                            description = "Filter by a substring of the serial number or SPIFFE id.")
                     @Nullable
                     String search) {
         try (Session session = mesh.session()) {
@@ -336,8 +359,9 @@ public final class BootstrapCommand {
     }
 
     @Command(description = "Shows one certificate: its holder, its join token, and the attested facts.")
-    int certificate(@Parameters(paramLabel = "SERIAL", description =
-            "Serial number, in lower-case hexadecimal.") String serial) {
+    int certificate(
+            @Parameters(paramLabel = "SERIAL", description = "Serial number, in lower-case hexadecimal.")
+                    String serial) {
         return mesh.show(
                 BootstrapServiceGrpc.getGetCertificateMethod(),
                 GetCertificateRequest.newBuilder().setSerial(serial).build(),

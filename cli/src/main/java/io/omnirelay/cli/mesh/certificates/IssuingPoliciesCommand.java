@@ -66,13 +66,17 @@ public final class IssuingPoliciesCommand {
         @Nullable
         String ttl;
 
-        @Option(names = "--certificate-lifetime-max", paramLabel = "TIME", description =
-                "Maximum lifetime of a certificate, 1m to 90d.")
+        @Option(
+                names = "--certificate-lifetime-max",
+                paramLabel = "TIME",
+                description = "Maximum lifetime of a certificate, 1m to 90d.")
         @Nullable
         String lifetime;
 
-        @Option(names = "--uses-max", paramLabel = "N", description =
-                "Maximum number of uses of a join token, 1 to 10000.")
+        @Option(
+                names = "--uses-max",
+                paramLabel = "N",
+                description = "Maximum number of uses of a join token, 1 to 10000.")
         @Nullable
         Integer uses;
 
@@ -102,9 +106,8 @@ public final class IssuingPoliciesCommand {
     }
 
     @Command(
-            description =
-                    "Creates or replaces an issuing policy. Once a policy exists, requests that no policy covers"
-                            + " are refused.")
+            description = "Creates or replaces an issuing policy. Once a policy exists, requests that no policy covers"
+                    + " are refused.")
     int put(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
             @Mixin Fields fields,

@@ -49,25 +49,31 @@ public final class JoinCommand implements Callable<Integer> {
     @Mixin
     JoinFlags flags;
 
-    @Option(names = "--out", paramLabel = "DIR", required = true, description =
-            "Output directory; must be new or empty.")
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            required = true,
+            description = "Output directory; must be new or empty.")
     Path out;
 
     @Option(
             names = "--spiffe-id",
             paramLabel = "ID",
-            description =
-                    "SPIFFE id to request, in full or as a path, for example workload/gateway/gw-1. Default: the"
-                            + " token's SPIFFE id.")
+            description = "SPIFFE id to request, in full or as a path, for example workload/gateway/gw-1. Default: the"
+                    + " token's SPIFFE id.")
     String spiffeId = "";
 
-    @Option(names = "--lifetime", paramLabel = "TIME", description =
-            "Lifetime of the certificate, 1m or more. Default: the maximum allowed.")
+    @Option(
+            names = "--lifetime",
+            paramLabel = "TIME",
+            description = "Lifetime of the certificate, 1m or more. Default: the maximum allowed.")
     @Nullable
     String lifetime;
 
-    @Option(names = "--fact", paramLabel = "NAME=VALUE", description =
-            "A fact to attest about this workload. Repeatable.")
+    @Option(
+            names = "--fact",
+            paramLabel = "NAME=VALUE",
+            description = "A fact to attest about this workload. Repeatable.")
     @Nullable
     Map<String, String> facts;
 

@@ -35,8 +35,10 @@ public final class JoinFlags {
             description = "A node of the quorum and its HTTPS port. Repeatable; the nodes are tried in turn.")
     List<String> servers;
 
-    @Option(names = "--token-file", paramLabel = "FILE", description =
-            "File that contains the token; - for standard input.")
+    @Option(
+            names = "--token-file",
+            paramLabel = "FILE",
+            description = "File that contains the token; - for standard input.")
     @Nullable
     String tokenFile;
 
@@ -91,8 +93,7 @@ public final class JoinFlags {
             try {
                 return Files.readString(Path.of(tokenFile));
             } catch (IOException e) {
-                throw OptionValues.invalid(
-                        "--token-file", tokenFile, "a readable file: " + FileTrouble.reason(e));
+                throw OptionValues.invalid("--token-file", tokenFile, "a readable file: " + FileTrouble.reason(e));
             }
         }
         String line = new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine();

@@ -48,14 +48,14 @@ public final class RenewCommand implements Callable<Integer> {
     @Option(
             names = "--lifetime",
             paramLabel = "TIME",
-            description =
-                    "Lifetime of the new certificate, from 1m up to the join token's limit. Default: same as the"
-                            + " current certificate.")
+            description = "Lifetime of the new certificate, from 1m up to the join token's limit. Default: same as the"
+                    + " current certificate.")
     @Nullable
     String lifetime;
 
-    @Option(names = "--if-due", description =
-            "Renew only if 60%% of the lifetime has passed; otherwise do nothing and exit with 0.")
+    @Option(
+            names = "--if-due",
+            description = "Renew only if 60%% of the lifetime has passed; otherwise do nothing and exit with 0.")
     boolean ifDue;
 
     @Override

@@ -34,18 +34,24 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
     @ParentCommand
     BootstrapCommand bootstrap;
 
-    @Parameters(paramLabel = "SERIAL", arity = "0..1", description =
-            "Serial number in hexadecimal, as listed by the certificates command.")
+    @Parameters(
+            paramLabel = "SERIAL",
+            arity = "0..1",
+            description = "Serial number in hexadecimal, as listed by the certificates command.")
     @Nullable
     String serial;
 
-    @Option(names = "--spiffe-id", paramLabel = "ID", description =
-            "Revoke all current certificates of this SPIFFE id, in full or as a path.")
+    @Option(
+            names = "--spiffe-id",
+            paramLabel = "ID",
+            description = "Revoke all current certificates of this SPIFFE id, in full or as a path.")
     @Nullable
     String spiffeId;
 
-    @Option(names = "--batch", paramLabel = "ID", description =
-            "Revoke all certificates issued with tokens of this batch.")
+    @Option(
+            names = "--batch",
+            paramLabel = "ID",
+            description = "Revoke all certificates issued with tokens of this batch.")
     @Nullable
     String batch;
 
@@ -80,8 +86,8 @@ public final class RevokeCertificateCommand implements Callable<Integer> {
             named++;
         }
         if (named != 1) {
-            throw OptionValues.invalid("SERIAL", Texts.of(serial),
-                    "exactly one of a serial number, --spiffe-id and --batch");
+            throw OptionValues.invalid(
+                    "SERIAL", Texts.of(serial), "exactly one of a serial number, --spiffe-id and --batch");
         }
         return request.build();
     }

@@ -15,8 +15,10 @@ import picocli.CommandLine.Option;
 
 /** A cluster's fields as options. Fields that are not given stay unchanged. */
 final class ClusterFields {
-    @Option(names = "--file", paramLabel = "FILE", description =
-            "Read the fields from a YAML or JSON file; - for standard input.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
@@ -35,8 +37,11 @@ final class ClusterFields {
     @Nullable
     Integer priority;
 
-    @Option(names = "--owner", paramLabel = "OWNER", split = ",", description =
-            "An owner responsible for the cluster. Repeatable.")
+    @Option(
+            names = "--owner",
+            paramLabel = "OWNER",
+            split = ",",
+            description = "An owner responsible for the cluster. Repeatable.")
     @Nullable
     List<String> owners;
 
@@ -55,8 +60,11 @@ final class ClusterFields {
     @Nullable
     Map<String, String> endpoints;
 
-    @Option(names = "--ready", paramLabel = "true|false", arity = "1", description =
-            "Whether the cluster is ready to take over.")
+    @Option(
+            names = "--ready",
+            paramLabel = "true|false",
+            arity = "1",
+            description = "Whether the cluster is ready to take over.")
     @Nullable
     Boolean ready;
 

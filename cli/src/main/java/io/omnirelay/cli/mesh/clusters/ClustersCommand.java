@@ -80,8 +80,8 @@ public final class ClustersCommand {
                     @Nullable
                     List<String> states,
             @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id.") @Nullable String search) {
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
+                    String search) {
         ListClustersRequest request = ListClustersRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
                 .setOrderBy(sort.by)
@@ -151,9 +151,8 @@ public final class ClustersCommand {
             @Mixin FailoverFlags failover,
             @Option(
                             names = "--force",
-                            description =
-                                    "Promote a region without contacting the primary. Changes that were not"
-                                            + " replicated are lost.")
+                            description = "Promote a region without contacting the primary. Changes that were not"
+                                    + " replicated are lost.")
                     boolean force,
             @Mixin Promotion.PauseFlag pause,
             @Mixin MutationFlags flags) {

@@ -169,9 +169,8 @@ record Promotion(MeshCommand mesh, RegionSessions sessions, MutationFlags flags)
                     .setFound("policy " + one.getPolicy() + " requires " + one.getDetail())
                     .setHint(
                             one.getKind() == PolicyRequirement.Kind.APPROVAL
-                                    ?
-                                            "Request approval with --request-approval; once it is granted, pass it"
-                                                    + " with --approval."
+                                    ? "Request approval with --request-approval; once it is granted, pass it"
+                                            + " with --approval."
                                     : "Specify it with --" + name + ".")
                     .build());
         }

@@ -35,8 +35,9 @@ final class Rejoining {
     @Nullable
     Path out;
 
-    @Option(names = "--incomplete", description =
-            "Rejoin even if the region's history no longer contains all lost changes.")
+    @Option(
+            names = "--incomplete",
+            description = "Rejoin even if the region's history no longer contains all lost changes.")
     boolean incomplete;
 
     /** @param session with the region that rejoins */

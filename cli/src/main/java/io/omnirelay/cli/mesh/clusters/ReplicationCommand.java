@@ -63,9 +63,8 @@ public final class ReplicationCommand {
                             names = "--kind",
                             paramLabel = "KIND",
                             split = ",",
-                            description =
-                                    "Replicate only these kinds: peer, shard, config, leadership, binding,"
-                                            + " action_policy, issuing_policy.")
+                            description = "Replicate only these kinds: peer, shard, config, leadership, binding,"
+                                    + " action_policy, issuing_policy.")
                     @Nullable
                     List<String> kinds,
             @Option(
@@ -108,8 +107,9 @@ public final class ReplicationCommand {
                                     "An administrator's client.yaml for that quorum. Other regions will reach it at the"
                                             + " addresses in this file.")
                     Path context,
-            @Option(names = "--replace", description =
-                    "Add the quorum even if it has records; they are replaced by the primary's.")
+            @Option(
+                            names = "--replace",
+                            description = "Add the quorum even if it has records; they are replaced by the primary's.")
                     boolean replace,
             @Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh);
@@ -140,9 +140,8 @@ public final class ReplicationCommand {
     }
 
     @Command(
-            description =
-                    "Makes this quorum standalone again: it keeps its records and accepts all writes. The primary"
-                            + " must leave last.")
+            description = "Makes this quorum standalone again: it keeps its records and accepts all writes. The primary"
+                    + " must leave last.")
     int leave(@Mixin MutationFlags flags) {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
             Session home = sessions.home();
@@ -219,7 +218,10 @@ public final class ReplicationCommand {
             description = "Compares this region's records with each other region's, and lists the differences.",
             exitCodeListHeading = "%nExit codes:%n",
             exitCodeList = {
-                    "0:All regions have the same records.", "1:Records differ.", "9:A region could not be compared."})
+                "0:All regions have the same records.",
+                "1:Records differ.",
+                "9:A region could not be compared."
+            })
     @IgnoredOptions("--consistency")
     int verify() {
         try (RegionSessions sessions = new RegionSessions(mesh)) {
@@ -235,9 +237,8 @@ public final class ReplicationCommand {
     }
 
     @Command(
-            description =
-                    "Lists a region's changes that were lost in a forced failover. JSON and YAML output include"
-                            + " the records.")
+            description = "Lists a region's changes that were lost in a forced failover. JSON and YAML output include"
+                    + " the records.")
     int lost(
             @Parameters(
                             paramLabel = "REGION",

@@ -51,8 +51,9 @@ public final class ConfigCommand {
             @Mixin ListFlags flags,
             @Mixin SortFlag sort,
             @Mixin WatchFlag watch,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the name.") @Nullable String search,
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the name.")
+                    @Nullable
+                    String search,
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
@@ -79,12 +80,13 @@ public final class ConfigCommand {
                 GetConfigResponse::getConfig);
     }
 
-    @Command(description =
-            "Applies a JSON merge patch (RFC 7396) to a document; creates the document if it does not exist.")
+    @Command(
+            description =
+                    "Applies a JSON merge patch (RFC 7396) to a document; creates the document if it does not exist.")
     int patch(
             @Parameters(paramLabel = "NAME", defaultValue = "mesh", description = NAME) String name,
-            @Option(names = "--patch", paramLabel = "JSON", description =
-                    "The patch as text; null removes a field.") @Nullable
+            @Option(names = "--patch", paramLabel = "JSON", description = "The patch as text; null removes a field.")
+                    @Nullable
                     String patch,
             @Option(
                             names = "--file",
@@ -130,8 +132,10 @@ public final class ConfigCommand {
                 "Prints the findings for every endpoint with hints, a summary and the downgrade ratio."
             },
             exitCodeListHeading = "Exit codes:%n",
-            exitCodeList = {"0:A server would start with this configuration.",
-                    "1:A server would not start: there are violations."})
+            exitCodeList = {
+                "0:A server would start with this configuration.",
+                "1:A server would not start: there are violations."
+            })
     int validate(
             @Option(names = "--config", paramLabel = "FILE", description = "The server's YAML file.") @Nullable
                     String config,
@@ -141,8 +145,8 @@ public final class ConfigCommand {
                             description = "Override a setting from the file. Repeatable.")
                     @Nullable
                     List<String> sets,
-            @Option(names = "--format", paramLabel = "FORMAT", description =
-                    "Output format: text (default) or json.") @Nullable
+            @Option(names = "--format", paramLabel = "FORMAT", description = "Output format: text (default) or json.")
+                    @Nullable
                     String format) {
         if (format != null && !format.equals("text") && !format.equals("json")) {
             throw OptionValues.invalid("--format", format, "text or json");

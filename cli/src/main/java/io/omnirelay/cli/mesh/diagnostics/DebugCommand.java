@@ -53,8 +53,8 @@ public final class DebugCommand {
             })
     int downgradeEvents(
             @Option(names = "--after", paramLabel = "ID", description = "Only events after this one.") long after,
-            @Option(names = "--limit", paramLabel = "N", description =
-                    "Maximum number of events. Default: 100.") int limit,
+            @Option(names = "--limit", paramLabel = "N", description = "Maximum number of events. Default: 100.")
+                    int limit,
             @Option(
                             names = "--watch",
                             description =

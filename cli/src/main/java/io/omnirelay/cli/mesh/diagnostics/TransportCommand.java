@@ -40,8 +40,8 @@ public final class TransportCommand {
     @ParentCommand
     MeshCommand mesh;
 
-    @Command(description =
-            "Shows the transports that a node (--node, or any) has negotiated since it started, and its"
+    @Command(
+            description = "Shows the transports that a node (--node, or any) has negotiated since it started, and its"
                     + " transport policy.")
     int stats() {
         try (Session session = mesh.session()) {

@@ -18,8 +18,10 @@ final class ExperimentFields {
     @Nullable
     List<String> targets;
 
-    @Option(names = "--for", paramLabel = "TIME", description =
-            "Duration of the fault: 1s to 15m. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--for",
+            paramLabel = "TIME",
+            description = "Duration of the fault: 1s to 15m. Default: ${DEFAULT-VALUE}.")
     String duration = "30s";
 
     @Option(names = "--delay", paramLabel = "TIME", description = "For latency: the added delay, 1ms to 10s.")
@@ -29,8 +31,10 @@ final class ExperimentFields {
     @Option(names = "--percent", paramLabel = "N", description = "For loss: the percentage to drop, 1 to 100.")
     int percent;
 
-    @Option(names = "--refuse", paramLabel = "TRANSPORT", description =
-            "For transport: the transport to refuse (http3, http2 or grpc).")
+    @Option(
+            names = "--refuse",
+            paramLabel = "TRANSPORT",
+            description = "For transport: the transport to refuse (http3, http2 or grpc).")
     String transport = "";
 
     @Option(

@@ -54,7 +54,7 @@ public final class ExperimentsCommand {
             ExperimentPlan plan = experimenter.named(fields.plan(fault));
             StartExperimentRequest request = experimenter.confirmed(plan, flags.options());
             mesh.text().println(Visible.line(Experimenter.describe(plan)));
-            flags.confirm("hurt", String.join(",", plan.getNodesList()), mesh.streams());
+            flags.confirm("disrupt", String.join(",", plan.getNodesList()), mesh.streams());
             ExperimentMutationResponse response =
                     session.call(ExperimentServiceGrpc.getStartExperimentMethod(), request);
             if (noWait || flags.changesNothing()) {

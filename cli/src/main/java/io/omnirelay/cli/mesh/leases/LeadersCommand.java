@@ -54,17 +54,16 @@ public final class LeadersCommand {
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
-                            description =
-                                    "Selector for the leader's labels: key=value, key!=value, key, !key,"
-                                            + " separated by commas.")
+                            description = "Selector for the leader's labels: key=value, key!=value, key, !key,"
+                                    + " separated by commas.")
                     @Nullable
                     String selector,
             @Option(names = "--kind", paramLabel = "KIND") @Nullable String kind,
-            @Option(names = "--leader", paramLabel = "ID", description =
-                    "Only scopes that this candidate leads.") @Nullable
+            @Option(names = "--leader", paramLabel = "ID", description = "Only scopes that this candidate leads.")
+                    @Nullable
                     String leader,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the scope.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the scope.")
+                    @Nullable
                     String search) {
         ListLeadershipsRequest request = ListLeadershipsRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
@@ -114,8 +113,11 @@ public final class LeadersCommand {
                             defaultValue = "60s",
                             description = "TTL of the lease: 1s to 24h. Default: 60s.")
                     String ttl,
-            @Option(names = "--kind", paramLabel = "KIND", description =
-                    "For a new scope: what kind of leadership it is.") @Nullable
+            @Option(
+                            names = "--kind",
+                            paramLabel = "KIND",
+                            description = "For a new scope: what kind of leadership it is.")
+                    @Nullable
                     String kind,
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Labels of the leader.") @Nullable
                     Map<String, String> labels,
@@ -146,8 +148,9 @@ public final class LeadersCommand {
     private static com.google.protobuf.Message alive(long lease, KeepAliveResponse response) {
         if (response.getLeasesCount() > 0 && response.getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {
             throw RegistryException.of(
-                    ErrorCode.LEASE_EXPIRED, "lease " + lease
-                            + " has expired or was revoked", "Campaign or register again.");
+                    ErrorCode.LEASE_EXPIRED,
+                    "lease " + lease + " has expired or was revoked",
+                    "Campaign or register again.");
         }
         return response.getLeasesCount() > 0 ? response.getLeases(0) : response;
     }
@@ -155,11 +158,14 @@ public final class LeadersCommand {
     @Command(description = "Resigns the leadership of a scope, or leaves its queue.")
     int resign(
             @Parameters(paramLabel = "SCOPE", description = SCOPE) String scope,
-            @Option(names = "--candidate", required = true, paramLabel = "ID", description =
-                    "The id of the candidate that resigns.")
+            @Option(
+                            names = "--candidate",
+                            required = true,
+                            paramLabel = "ID",
+                            description = "The id of the candidate that resigns.")
                     String candidate,
-            @Option(names = "--lease", paramLabel = "ID", description =
-                    "Resign only if this is the candidate's lease.") long lease,
+            @Option(names = "--lease", paramLabel = "ID", description = "Resign only if this is the candidate's lease.")
+                    long lease,
             @Mixin MutationFlags flags) {
         return mesh.mutate(
                 LeadershipServiceGrpc.getResignMethod(),

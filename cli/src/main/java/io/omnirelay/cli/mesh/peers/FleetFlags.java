@@ -21,9 +21,8 @@ final class FleetFlags {
     @Option(
             names = "--max-unavailable",
             paramLabel = "N",
-            description =
-                    "With --selector: the number of peers per batch. Each batch returns to service before the"
-                            + " next is drained.")
+            description = "With --selector: the number of peers per batch. Each batch returns to service before the"
+                    + " next is drained.")
     int maxUnavailable;
 
     @Option(
@@ -37,9 +36,8 @@ final class FleetFlags {
 
     @Option(
             names = "--then-wait",
-            description =
-                    "With --selector: prompt before returning drained peers to service. This is the default with"
-                            + " --max-unavailable.")
+            description = "With --selector: prompt before returning drained peers to service. This is the default with"
+                    + " --max-unavailable.")
     boolean thenWait;
 
     @Option(
@@ -61,11 +59,11 @@ final class FleetFlags {
     void check(@Nullable String id, MutationFlags flags, Streams streams) {
         if (selector == null) {
             if (id == null) {
-                throw OptionValues.invalid("ID", "", "a peer id, or --selector for several peers");
+                throw OptionValues.missing("ID", "a peer id, or --selector for several peers");
             }
             if (returns() || run != 0) {
-                throw OptionValues.invalid(
-                        "--selector", "", "--selector when you use --max-unavailable, --exec, --then-wait or --run");
+                throw OptionValues.missing(
+                        "--selector", "--selector when you use --max-unavailable, --exec, --then-wait or --run");
             }
             return;
         }

@@ -13,13 +13,17 @@ import picocli.CommandLine.Option;
 
 /** A peer's fields as options. Fields that are not given stay unchanged. */
 final class PeerFields {
-    @Option(names = "--file", paramLabel = "FILE", description =
-            "Read the fields from a YAML or JSON file; - for standard input.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
-    @Option(names = "--role", paramLabel = "ROLE", description =
-            "The peer's role, for example gateway, dispatcher, worker.")
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            description = "The peer's role, for example gateway, dispatcher, worker.")
     @Nullable
     String role;
 

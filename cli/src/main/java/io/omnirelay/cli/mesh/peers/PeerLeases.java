@@ -50,8 +50,8 @@ final class PeerLeases {
 
     static int list(MeshCommand mesh, ListPeersRequest request, ListFlags flags) {
         if (mesh.global().format() != Format.TABLE) {
-            throw OptionValues.invalid("--leases", mesh.global().format().toString(),
-                    "table output; --leases supports no other format");
+            throw OptionValues.invalid(
+                    "--leases", mesh.global().format().toString(), "table output; --leases supports no other format");
         }
         try (Session session = mesh.session()) {
             Iterator<Peer> peers = session.client()

@@ -68,9 +68,8 @@ public final class PeersCommand {
             @Option(
                             names = {"-l", "--selector"},
                             paramLabel = "SELECTOR",
-                            description =
-                                    "Label selector: key=value, key!=value, key, !key, key in (a,b),"
-                                            + " separated by commas.")
+                            description = "Label selector: key=value, key!=value, key, !key, key in (a,b),"
+                                    + " separated by commas.")
                     @Nullable
                     String selector,
             @Option(
@@ -80,17 +79,21 @@ public final class PeersCommand {
                             description = "Filter by state: active, cordoned, draining, drained.")
                     @Nullable
                     List<String> states,
-            @Option(names = "--status", paramLabel = "STATUS", split = ",", description =
-                    "Filter by status: alive, suspect, left.")
+            @Option(
+                            names = "--status",
+                            paramLabel = "STATUS",
+                            split = ",",
+                            description = "Filter by status: alive, suspect, left.")
                     @Nullable
                     List<String> statuses,
             @Option(names = "--role", paramLabel = "ROLE") @Nullable String role,
             @Option(names = "--cluster", paramLabel = "ID") @Nullable String cluster,
             @Option(names = "--region", paramLabel = "REGION") @Nullable String region,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id.") @Nullable String search,
-            @Option(names = "--leases", description =
-                    "Also show the remaining time of each lease, as tracked by the leader.")
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
+                    String search,
+            @Option(
+                            names = "--leases",
+                            description = "Also show the remaining time of each lease, as tracked by the leader.")
                     boolean leases) {
         ListPeersRequest request = ListPeersRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
@@ -129,9 +132,8 @@ public final class PeersCommand {
             @Option(
                             names = "--lease-ttl",
                             paramLabel = "DURATION",
-                            description =
-                                    "Register with a lease of this TTL (1s to 24h), which must be kept alive."
-                                            + " Default: no lease.")
+                            description = "Register with a lease of this TTL (1s to 24h), which must be kept alive."
+                                    + " Default: no lease.")
                     @Nullable
                     String leaseTtl,
             @Mixin MutationFlags flags) {
@@ -267,8 +269,8 @@ public final class PeersCommand {
                 Runnable leave = () -> {
                     poller.stop();
                     streams.err()
-                            .println("The drain of " + id
-                                    + " continues. To cancel it: omnirelay mesh peers resume " + id);
+                            .println("The drain of " + id + " continues. To cancel it: omnirelay mesh peers resume "
+                                    + id);
                 };
                 try (Interrupt interrupt = new Interrupt(leave, streams, INTERRUPTED)) {
                     if (!drain.await(List.of(id))) {
@@ -316,8 +318,8 @@ public final class PeersCommand {
     @Command(description = "Marks a peer as left: revokes its lease, but keeps its record.")
     int leave(
             @Parameters(paramLabel = "ID", description = ID) String id,
-            @Option(names = "--lease", paramLabel = "ID", description =
-                    "Apply only if this is the peer's lease.") long lease,
+            @Option(names = "--lease", paramLabel = "ID", description = "Apply only if this is the peer's lease.")
+                    long lease,
             @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getLeavePeerMethod(),

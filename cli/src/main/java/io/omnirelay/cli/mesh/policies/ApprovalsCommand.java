@@ -36,14 +36,20 @@ public final class ApprovalsCommand {
     @Command(description = "Lists approval requests that have not been used, rejected or removed.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--requester", paramLabel = "PRINCIPAL", description =
-                    "Filter by the principal that made the request.") @Nullable
+            @Option(
+                            names = "--requester",
+                            paramLabel = "PRINCIPAL",
+                            description = "Filter by the principal that made the request.")
+                    @Nullable
                     String requester,
-            @Option(names = "--verb", paramLabel = "VERB", description =
-                    "Filter by RPC, for example DrainPeer.") @Nullable
+            @Option(names = "--verb", paramLabel = "VERB", description = "Filter by RPC, for example DrainPeer.")
+                    @Nullable
                     String verb,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id or the change.") @Nullable
+            @Option(
+                            names = "--search",
+                            paramLabel = "TEXT",
+                            description = "Filter by a substring of the id or the change.")
+                    @Nullable
                     String search) {
         return mesh.list(
                 PolicyServiceGrpc.getListApprovalsMethod(),

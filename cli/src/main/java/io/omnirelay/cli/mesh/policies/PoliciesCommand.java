@@ -42,8 +42,8 @@ public final class PoliciesCommand {
                             description = "Only policies that apply to this RPC, for example DrainPeer.")
                     @Nullable
                     String verb,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id.") @Nullable String search) {
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
+                    String search) {
         return mesh.list(
                 PolicyServiceGrpc.getListActionPoliciesMethod(),
                 ListActionPoliciesRequest.newBuilder()

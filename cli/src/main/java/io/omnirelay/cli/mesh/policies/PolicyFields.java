@@ -11,8 +11,10 @@ import picocli.CommandLine.Option;
 
 /** A policy's fields as options. */
 final class PolicyFields {
-    @Option(names = "--file", paramLabel = "FILE", description =
-            "Read the fields from a YAML or JSON file; - for standard input.")
+    @Option(
+            names = "--file",
+            paramLabel = "FILE",
+            description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable
     String file;
 
@@ -56,8 +58,10 @@ final class PolicyFields {
     @Nullable
     String ticketPattern;
 
-    @Option(names = "--require-approvals", paramLabel = "N", description =
-            "Require approvals from this many other principals: 1-5.")
+    @Option(
+            names = "--require-approvals",
+            paramLabel = "N",
+            description = "Require approvals from this many other principals: 1-5.")
     int requiredApprovals;
 
     @Option(
@@ -114,7 +118,7 @@ final class PolicyFields {
             policy.getMetaBuilder().putAllLabels(labels);
         }
         if (policy.getVerbsCount() == 0) {
-            throw OptionValues.invalid("--verb", "", "at least one RPC, for example DrainPeer, Delete* or *");
+            throw OptionValues.missing("--verb", "at least one RPC, for example DrainPeer, Delete* or *");
         }
         return policy.build();
     }

@@ -36,8 +36,8 @@ public final class QuotasCommand {
     @Command(description = "Lists quotas in order of namespace. For their usage, see mesh capacity.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the namespace.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the namespace.")
+                    @Nullable
                     String search) {
         return mesh.list(
                 QuotaServiceGrpc.getListQuotasMethod(),
@@ -61,8 +61,11 @@ public final class QuotasCommand {
     @Command(description = "Creates or replaces the quota of a namespace. Existing shards are kept.")
     int put(
             @Parameters(paramLabel = "NAMESPACE", description = NAMESPACE) String namespace,
-            @Option(names = "--shards-max", paramLabel = "N", required = true, description =
-                    "Maximum number of shards, 0 or more.")
+            @Option(
+                            names = "--shards-max",
+                            paramLabel = "N",
+                            required = true,
+                            description = "Maximum number of shards, 0 or more.")
                     long shardsMax,
             @Option(names = "--description", paramLabel = "TEXT") @Nullable String description,
             @Mixin MutationFlags flags) {

@@ -51,8 +51,8 @@ final class QuorumServiceStatus {
                         .forEach(service ->
                                 services.merge(service.getName(), service, QuorumServiceStatus::withClients));
             } catch (CompletionException e) {
-                notes.println("note: " + Visible.line(node)
-                        + " did not report its status; its xDS clients are not counted");
+                notes.println(
+                        "note: " + Visible.line(node) + " did not report its status; its xDS clients are not counted");
             }
         });
         return first.toBuilder()

@@ -21,8 +21,10 @@ final class ServiceFields {
     @Nullable
     String file;
 
-    @Option(names = "--role", paramLabel = "ROLE", description =
-            "Select peers by this role. Default without --selector: NAME.")
+    @Option(
+            names = "--role",
+            paramLabel = "ROLE",
+            description = "Select peers by this role. Default without --selector: NAME.")
     @Nullable
     String role;
 
@@ -63,8 +65,10 @@ final class ServiceFields {
     @Nullable
     String namespace;
 
-    @Option(names = "--label", paramLabel = "KEY=VALUE", description =
-            "Label to set on the service itself. Repeatable.")
+    @Option(
+            names = "--label",
+            paramLabel = "KEY=VALUE",
+            description = "Label to set on the service itself. Repeatable.")
     @Nullable
     Map<String, String> labels;
 

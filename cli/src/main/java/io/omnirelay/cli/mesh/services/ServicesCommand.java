@@ -44,8 +44,9 @@ public final class ServicesCommand {
 
     @Command(description = "Shows all services (including peer roles), their xDS clients, and any problems.")
     @IgnoredOptions("--consistency")
-    int status(@Parameters(paramLabel = "NAME", arity = "0..1", description =
-            "Show only this service.") @Nullable String name) {
+    int status(
+            @Parameters(paramLabel = "NAME", arity = "0..1", description = "Show only this service.") @Nullable
+                    String name) {
         try (Session session = mesh.sessionOfOneRegion()) {
             GetServiceStatusResponse status = QuorumServiceStatus.ask(
                     session, Texts.of(name), mesh.streams().err());
@@ -68,8 +69,10 @@ public final class ServicesCommand {
 
     @Command(
             description = "Prints the bootstrap file that an xDS client needs to connect to this quorum.",
-            footer = {"",
-                    "The file refers to the current context's credential, so run this with the client's own context."})
+            footer = {
+                "",
+                "The file refers to the current context's credential, so run this with the client's own context."
+            })
     @IgnoredOptions({"--consistency", "--node"})
     int bootstrap(
             @Parameters(paramLabel = "CLIENT", description = "Client type: grpc-java, grpc (other languages) or envoy.")
@@ -99,8 +102,8 @@ public final class ServicesCommand {
                             description = "Selector for the labels of the services themselves.")
                     @Nullable
                     String selector,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the name.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the name.")
+                    @Nullable
                     String search) {
         return mesh.list(
                 DiscoveryServiceGrpc.getListServicesMethod(),

@@ -83,9 +83,8 @@ public final class RebalanceCommand {
             @Option(
                             names = "--move",
                             paramLabel = "SHARD=NODE",
-                            description =
-                                    "Move this shard to this node. Repeatable. Default: the registry"
-                                            + " chooses the moves.")
+                            description = "Move this shard to this node. Repeatable. Default: the registry"
+                                    + " chooses the moves.")
                     @Nullable
                     Map<String, String> moves,
             @Option(

@@ -40,8 +40,8 @@ public final class RebalancePolicyCommand {
     @Command(description = "Lists policies in order of namespace.")
     int list(
             @Mixin ListFlags flags,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the namespace.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the namespace.")
+                    @Nullable
                     String search) {
         return mesh().list(
                         RebalanceServiceGrpc.getListRebalancePoliciesMethod(),

@@ -44,8 +44,10 @@ final class RebalancePolicyFields {
     @Nullable
     String owners;
 
-    @Option(names = "--peer-selector", paramLabel = "SELECTOR", description =
-            "With --owners peers: select the peers by their labels.")
+    @Option(
+            names = "--peer-selector",
+            paramLabel = "SELECTOR",
+            description = "With --owners peers: select the peers by their labels.")
     @Nullable
     String peerSelector;
 
@@ -53,13 +55,19 @@ final class RebalancePolicyFields {
     @Nullable
     String strategy;
 
-    @Option(names = "--exclude", paramLabel = "NODE", split = ",", description =
-            "A node that gets no shards. Repeatable.")
+    @Option(
+            names = "--exclude",
+            paramLabel = "NODE",
+            split = ",",
+            description = "A node that gets no shards. Repeatable.")
     @Nullable
     List<String> excluded;
 
-    @Option(names = "--prefer", paramLabel = "NODE", split = ",", description =
-            "A node that is preferred for shards. Repeatable.")
+    @Option(
+            names = "--prefer",
+            paramLabel = "NODE",
+            split = ",",
+            description = "A node that is preferred for shards. Repeatable.")
     @Nullable
     List<String> preferred;
 
@@ -67,9 +75,8 @@ final class RebalancePolicyFields {
             names = "--weight",
             paramLabel = "SCORER=0-100",
             split = ",",
-            description =
-                    "Weight of a placement factor: load (default 10), locality (5), preference (3), health (3),"
-                            + " placement (1).")
+            description = "Weight of a placement factor: load (default 10), locality (5), preference (3), health (3),"
+                    + " placement (1).")
     @Nullable
     Map<String, Double> weights;
 
@@ -88,8 +95,10 @@ final class RebalancePolicyFields {
     @Nullable
     String settleTime;
 
-    @Option(names = "--cooldown", paramLabel = "TIME", description =
-            "Minimum time between two automatic plans. Default: 30s.")
+    @Option(
+            names = "--cooldown",
+            paramLabel = "TIME",
+            description = "Minimum time between two automatic plans. Default: 30s.")
     @Nullable
     String cooldown;
 
@@ -100,8 +109,10 @@ final class RebalancePolicyFields {
     @Nullable
     Integer planPercentMax;
 
-    @Option(names = "--in-flight-max", paramLabel = "N", description =
-            "Maximum number of concurrent moves. Default: 64.")
+    @Option(
+            names = "--in-flight-max",
+            paramLabel = "N",
+            description = "Maximum number of concurrent moves. Default: 64.")
     @Nullable
     Integer inFlightMax;
 
@@ -129,9 +140,8 @@ final class RebalancePolicyFields {
     @Option(
             names = "--window",
             paramLabel = "[DAYS@]HH:MM+TIME",
-            description =
-                    "Time window in which balancing may start, in UTC, for example sat,sun@02:00+4h. Repeatable."
-                            + " Default: always.")
+            description = "Time window in which balancing may start, in UTC, for example sat,sun@02:00+4h. Repeatable."
+                    + " Default: always.")
     @Nullable
     List<String> windows;
 

@@ -83,10 +83,17 @@ public final class ShardsCommand {
                             paramLabel = "NAMESPACE")
                     @Nullable
                     String namespace,
-            @Option(names = "--owner", paramLabel = "PEER", description =
-                    "Filter by owner: the peer that a shard is assigned to.") @Nullable String owner,
-            @Option(names = "--holder", paramLabel = "PEER", description =
-                    "Filter by holder: the node that is working on a shard.") @Nullable
+            @Option(
+                            names = "--owner",
+                            paramLabel = "PEER",
+                            description = "Filter by owner: the peer that a shard is assigned to.")
+                    @Nullable
+                    String owner,
+            @Option(
+                            names = "--holder",
+                            paramLabel = "PEER",
+                            description = "Filter by holder: the node that is working on a shard.")
+                    @Nullable
                     String holder,
             @Option(
                             names = "--status",
@@ -101,8 +108,8 @@ public final class ShardsCommand {
                             description = "Label selector: key=value, key!=value, key, !key, separated by commas.")
                     @Nullable
                     String selector,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the id.") @Nullable String search) {
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the id.") @Nullable
+                    String search) {
         ListShardsRequest request = ListShardsRequest.newBuilder()
                 .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
                 .setOrderBy(sort.by)
@@ -136,18 +143,26 @@ public final class ShardsCommand {
     @Command(description = "Lists changes to shards between two revisions, oldest first.")
     int diff(
             @Mixin ListFlags flags,
-            @Option(names = "--from", paramLabel = "REVISION", description =
-                    "Only changes after this revision. Default: all retained changes.")
+            @Option(
+                            names = "--from",
+                            paramLabel = "REVISION",
+                            description = "Only changes after this revision. Default: all retained changes.")
                     long from,
-            @Option(names = "--to", paramLabel = "REVISION", description =
-                    "Last revision, inclusive. Default: the newest.") long to,
+            @Option(
+                            names = "--to",
+                            paramLabel = "REVISION",
+                            description = "Last revision, inclusive. Default: the newest.")
+                    long to,
             @Option(
                             names = {"-n", "--namespace"},
                             paramLabel = "NAMESPACE")
                     @Nullable
                     String namespace,
-            @Option(names = "--owner", paramLabel = "PEER", description =
-                    "Only shards with this owner before or after the change.") @Nullable
+            @Option(
+                            names = "--owner",
+                            paramLabel = "PEER",
+                            description = "Only shards with this owner before or after the change.")
+                    @Nullable
                     String owner) {
         return mesh.list(
                 ShardServiceGrpc.getDiffShardsMethod(),
@@ -179,10 +194,7 @@ public final class ShardsCommand {
 
     @Command(
             description = "Simulates how a strategy would assign the shards of a namespace; changes nothing.",
-            footer = {
-                "",
-                "Without --sim-node, uses the active peers, each weighted by its meshkit.io/weight label."
-            })
+            footer = {"", "Without --sim-node, uses the active peers, each weighted by its meshkit.io/weight label."})
     int simulate(
             @Option(
                             names = {"-n", "--namespace"},
@@ -224,8 +236,11 @@ public final class ShardsCommand {
             @Parameters(paramLabel = "NAMESPACE", description = "The shards' namespace.") String namespace,
             @Option(names = "--count", required = true, paramLabel = "N", description = "Total number of shards.")
                     int count,
-            @Option(names = "--reason", paramLabel = "TEXT", description =
-                    "Reason for the change, recorded in the audit history.") @Nullable
+            @Option(
+                            names = "--reason",
+                            paramLabel = "TEXT",
+                            description = "Reason for the change, recorded in the audit history.")
+                    @Nullable
                     String reason,
             @Option(
                             names = "--ticket",
@@ -254,22 +269,26 @@ public final class ShardsCommand {
     }
 
     @Command(
-            description =
-                    "Creates or replaces a shard. Omitted fields are cleared, except the owner of a shard that"
-                            + " workers own.")
+            description = "Creates or replaces a shard. Omitted fields are cleared, except the owner of a shard that"
+                    + " workers own.")
     int upsert(
             @Mixin ShardId id,
-            @Option(names = "--file", paramLabel = "FILE", description =
-                    "Read the fields from a YAML or JSON file.") @Nullable
+            @Option(names = "--file", paramLabel = "FILE", description = "Read the fields from a YAML or JSON file.")
+                    @Nullable
                     String file,
-            @Option(names = "--strategy", paramLabel = "ID", description =
-                    "Placement strategy: rendezvous, ring, locality, …") @Nullable
+            @Option(
+                            names = "--strategy",
+                            paramLabel = "ID",
+                            description = "Placement strategy: rendezvous, ring, locality, …")
+                    @Nullable
                     String strategy,
             @Option(names = "--owner", paramLabel = "PEER") @Nullable String owner,
             @Option(names = "--leader", paramLabel = "PEER") @Nullable String leader,
             @Option(names = "--capacity", paramLabel = "NUMBER") @Nullable Double capacity,
-            @Option(names = "--status", paramLabel = "STATUS", description =
-                    "New status: active, draining, paused, disabled.")
+            @Option(
+                            names = "--status",
+                            paramLabel = "STATUS",
+                            description = "New status: active, draining, paused, disabled.")
                     @Nullable
                     String status,
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Repeatable.") @Nullable
@@ -309,8 +328,11 @@ public final class ShardsCommand {
     @Command(description = "Assigns a shard to a peer.")
     int assign(
             @Mixin ShardId id,
-            @Option(names = "--owner", required = true, paramLabel = "PEER", description =
-                    "The new owner; an empty value unassigns the shard.")
+            @Option(
+                            names = "--owner",
+                            required = true,
+                            paramLabel = "PEER",
+                            description = "The new owner; an empty value unassigns the shard.")
                     String owner,
             @Option(names = "--leader", paramLabel = "PEER") @Nullable String leader,
             @Mixin EpochFlag epoch,
@@ -330,8 +352,10 @@ public final class ShardsCommand {
     @Command(name = "set-status", description = "Activates, drains, pauses or disables a shard.")
     int setStatus(
             @Mixin ShardId id,
-            @Parameters(index = "2", paramLabel = "STATUS", description =
-                    "New status: active, draining, paused, disabled.")
+            @Parameters(
+                            index = "2",
+                            paramLabel = "STATUS",
+                            description = "New status: active, draining, paused, disabled.")
                     String status,
             @Mixin EpochFlag epoch,
             @Mixin MutationFlags flags) {

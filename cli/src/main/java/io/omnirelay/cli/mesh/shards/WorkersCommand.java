@@ -56,8 +56,10 @@ public final class WorkersCommand {
 
     /** Names a worker. */
     static class WorkerId {
-        @Parameters(index = "0", paramLabel = "NAMESPACE", description =
-                "The namespace whose shards the worker works on.")
+        @Parameters(
+                index = "0",
+                paramLabel = "NAMESPACE",
+                description = "The namespace whose shards the worker works on.")
         String namespace;
 
         @Parameters(index = "1", paramLabel = "NODE", description = "The id of the worker's peer.")
@@ -80,9 +82,8 @@ public final class WorkersCommand {
                 index = "2..*",
                 arity = "1..*",
                 paramLabel = "SHARD=EPOCH",
-                description =
-                        "A shard and its epoch: the owner epoch for claim, or the epoch that the claim returned"
-                                + " for release.")
+                description = "A shard and its epoch: the owner epoch for claim, or the epoch that the claim returned"
+                        + " for release.")
         Map<String, Long> shards;
 
         List<ShardClaim> list() {
@@ -104,8 +105,8 @@ public final class WorkersCommand {
                     @Nullable
                     String namespace,
             @Option(names = "--node-id", paramLabel = "PEER") @Nullable String peer,
-            @Option(names = "--search", paramLabel = "TEXT", description =
-                    "Filter by a substring of the node id.") @Nullable
+            @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the node id.")
+                    @Nullable
                     String search) {
         return mesh.list(
                 OwnershipServiceGrpc.getListWorkersMethod(),
@@ -140,9 +141,8 @@ public final class WorkersCommand {
                             names = "--lease-ttl",
                             paramLabel = "TIME",
                             required = true,
-                            description =
-                                    "TTL of the lease: 1s to 24h. When the lease expires, the shards go to"
-                                            + " other workers.")
+                            description = "TTL of the lease: 1s to 24h. When the lease expires, the shards go to"
+                                    + " other workers.")
                     String leaseTtl,
             @Option(
                             names = "--weight",
@@ -175,8 +175,9 @@ public final class WorkersCommand {
                 flags);
     }
 
-    @Command(description =
-            "Moves a worker's shards to other workers. It keeps working on each shard until it releases it.")
+    @Command(
+            description =
+                    "Moves a worker's shards to other workers. It keeps working on each shard until it releases it.")
     int retire(@Mixin WorkerId id, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 OwnershipServiceGrpc.getRetireWorkerMethod(),
@@ -210,8 +211,9 @@ public final class WorkersCommand {
             description = "Claims shards for a worker. The worker may work only on the shards that it then holds.",
             exitCodeListHeading = "Exit codes:%n",
             exitCodeList = {
-                    "0:The worker holds all of the shards.",
-                            "6:The worker does not hold all of the shards; the table says why."})
+                "0:The worker holds all of the shards.",
+                "6:The worker does not hold all of the shards; the table says why."
+            })
     int claim(@Mixin Claims claims, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
         ClaimShardsRequest request = ClaimShardsRequest.newBuilder()
                 .setNamespace(claims.namespace)
@@ -230,8 +232,8 @@ public final class WorkersCommand {
         }
     }
 
-    @Command(description =
-            "Releases shards that a worker has stopped working on, so that other workers can claim them.")
+    @Command(
+            description = "Releases shards that a worker has stopped working on, so that other workers can claim them.")
     int release(@Mixin Claims claims, @Mixin LeaseFlag lease, @Mixin MutationFlags flags) {
         ReleaseShardsRequest request = ReleaseShardsRequest.newBuilder()
                 .setNamespace(claims.namespace)

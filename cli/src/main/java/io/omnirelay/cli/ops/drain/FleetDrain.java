@@ -84,8 +84,9 @@ public final class FleetDrain {
         List<Peer> selected = FleetSelector.parse(selector).peers(session);
         if (selected.isEmpty()) {
             throw RegistryException.of(
-                    ErrorCode.NOT_FOUND, "no peer matches " + selector,
-                            "To list the peers: omnirelay mesh peers list -o wide");
+                    ErrorCode.NOT_FOUND,
+                    "no peer matches " + selector,
+                    "To list the peers: omnirelay mesh peers list -o wide");
         }
         return plan.returns() ? serving(selected) : present(selected);
     }
@@ -196,8 +197,8 @@ public final class FleetDrain {
             streams.err().print("Press Enter when " + String.join(", ", batch) + " may serve again: ");
             streams.err().flush();
             if (new BufferedReader(new InputStreamReader(streams.in(), StandardCharsets.UTF_8)).readLine() == null) {
-                throw RegistryException.of(ErrorCode.INVALID_REQUEST,
-                        "input ended without a confirmation", "The peers stay drained.");
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST, "input ended without a confirmation", "The peers stay drained.");
             }
             return Map.of();
         } catch (IOException e) {

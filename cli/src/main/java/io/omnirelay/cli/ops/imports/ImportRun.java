@@ -33,7 +33,7 @@ public final class ImportRun {
     private final Importer importer;
     private final int concurrency;
     private final Consumer<ImportResult> onResult;
-    private final Deque<Sent> underWay = new ArrayDeque<>();
+    private final Deque<Sent> inFlight = new ArrayDeque<>();
 
     /** Records that exist, but are not in their final state yet. */
     private final Deque<Resting> resting = new ArrayDeque<>();
@@ -89,7 +89,7 @@ public final class ImportRun {
         if (isBroken()) {
             return false;
         }
-        underWay.add(new Sent(kind, record, answer(kind, record), false));
+        inFlight.add(new Sent(kind, record, answer(kind, record), false));
         return true;
     }
 
@@ -106,8 +106,8 @@ public final class ImportRun {
     }
 
     private void awaitBelow(int allowed) {
-        while (underWay.size() >= allowed) {
-            Sent first = underWay.removeFirst();
+        while (inFlight.size() >= allowed) {
+            Sent first = inFlight.removeFirst();
             Placed placed = await(first);
             ImportResult result = placed.result();
             if (!placed.rest().isEmpty()) {
@@ -142,7 +142,7 @@ public final class ImportRun {
         while (!resting.isEmpty() && !isBroken()) {
             Resting next = resting.removeFirst();
             awaitBelow(concurrency);
-            underWay.add(new Sent(
+            inFlight.add(new Sent(
                     next.kind(), next.record(), importer.settle(next.kind(), next.record(), next.steps()), true));
         }
         awaitBelow(1);

@@ -70,9 +70,8 @@ public final class LocalChecks {
         hosts.stream()
                 .map(Endpoint::node)
                 .filter(node -> !here.contains(node))
-                .forEach(node -> OF_THE_HOST.forEach(
-                        check -> findings.add(check.unknown(node,
-                                "can be checked only on its host: run this command there"))));
+                .forEach(node -> OF_THE_HOST.forEach(check ->
+                        findings.add(check.unknown(node, "can be checked only on its host: run this command there"))));
         if (here.isEmpty() && !hosts.isEmpty()) {
             // This machine has no part in the quorum.
             return findings;

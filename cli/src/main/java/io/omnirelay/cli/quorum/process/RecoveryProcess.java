@@ -35,8 +35,7 @@ public final class RecoveryProcess {
         if (exitCode != 0) {
             throw RegistryException.of(
                     ErrorCode.INTERNAL,
-                    "the recovery exited with code " + exitCode + ":\n"
-                            + String.join("\n", LogTail.read(output, 0)),
+                    "the recovery exited with code " + exitCode + ":\n" + String.join("\n", LogTail.read(output, 0)),
                     "No data were changed. Recover from another source.");
         }
         RecoveryReport report = RecoveryReport.parseFrom(Files.readAllBytes(scratch.resolve("report")));

@@ -74,22 +74,22 @@ public final class QuorumResolverProvider extends NameResolverProvider {
         }
 
         @Override
-        public void start(Listener2 told) {
-            listener = told;
+        public void start(Listener2 resolverListener) {
+            listener = resolverListener;
             refresh();
         }
 
         @Override
         public void refresh() {
-            Listener2 told = Objects.requireNonNull(listener);
+            Listener2 resolverListener = Objects.requireNonNull(listener);
             Objects.requireNonNull(args.getOffloadExecutor()).execute(() -> {
                 List<EquivalentAddressGroup> found =
                         nodes.stream().flatMap(Nodes::lookUp).toList();
                 if (found.isEmpty()) {
-                    told.onError(
+                    resolverListener.onError(
                             Status.UNAVAILABLE.withDescription("cannot resolve the host name of any node: " + nodes));
                 } else {
-                    told.onResult(ResolutionResult.newBuilder()
+                    resolverListener.onResult(ResolutionResult.newBuilder()
                             .setAddressesOrError(StatusOr.fromValue(found))
                             .setServiceConfig(args.getServiceConfigParser().parseServiceConfig(IN_TURN))
                             .build());

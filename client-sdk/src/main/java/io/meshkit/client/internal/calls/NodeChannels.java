@@ -132,7 +132,7 @@ final class NodeChannels {
 
     /**
      * Ends the pause of each channel between attempts to connect: {@link NodeBackoff} has paused for all of them, and
-     * gRPC's own grows to minutes. A channel of gRPC is put to rest: told to connect again, it would fail calls with
+     * gRPC's own grows to minutes. A channel of gRPC is made idle instead: asked to reconnect, it would fail calls with
      * the reason of the last failure until it has; and left alone, it would connect again by itself.
      */
     synchronized void resetBackoff() {

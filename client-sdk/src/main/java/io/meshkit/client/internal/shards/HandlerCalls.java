@@ -42,8 +42,8 @@ public final class HandlerCalls {
             } catch (Throwable e) { // Also an Error: else the shard would wait for its handler for ever.
                 thrown = e;
             }
-            Throwable told = thrown;
-            steps.execute(() -> then.accept(told));
+            Throwable outcome = thrown;
+            steps.execute(() -> then.accept(outcome));
         });
     }
 

@@ -12,7 +12,7 @@ public final class Answer {
     /**
      * @throws RegistryException             as the future fails, and DEADLINE_EXCEEDED if the thread is interrupted, which
      *     cancels the call
-     * @throws UnsupportedOperationException of a fake that was not told what to answer
+     * @throws UnsupportedOperationException of a fake that has no answer set
      */
     public static <T> T of(CompletableFuture<T> future) {
         try {

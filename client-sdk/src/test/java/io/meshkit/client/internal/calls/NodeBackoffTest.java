@@ -47,7 +47,7 @@ class NodeBackoffTest {
         assertThat(opened).hasValue(1);
         assertThat(backoff.enter()).isNotNegative();
         assertThat(backoff.enter()).isNegative();
-        assertThat(backoff.heldNanos()).as("it depends on the one under way").isZero();
+        assertThat(backoff.heldNanos()).as("it depends on the one in flight").isZero();
     }
 
     @Test

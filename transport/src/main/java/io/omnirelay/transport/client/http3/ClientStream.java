@@ -65,8 +65,8 @@ final class ClientStream extends Http3RequestStreamInboundHandler {
 
     /** The stream never was, or is no more. */
     void lost(@Nullable Throwable symptom) {
-        Throwable told = connection.ending();
-        Throwable cause = told == null ? symptom : told;
+        Throwable ending = connection.ending();
+        Throwable cause = ending == null ? symptom : ending;
         end(Status.UNAVAILABLE
                 .withDescription("The HTTP/3 connection was lost"
                         + (cause == null || cause.getMessage() == null ? "" : ": " + cause.getMessage()))

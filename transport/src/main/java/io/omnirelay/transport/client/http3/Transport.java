@@ -188,9 +188,9 @@ final class Transport {
     }
 
     private void notifyWaiters(Consumer<CompletableFuture<Void>> outcome) {
-        List<CompletableFuture<Void>> told = List.copyOf(wanted);
+        List<CompletableFuture<Void>> waiting = List.copyOf(wanted);
         wanted.clear();
-        told.forEach(outcome);
+        waiting.forEach(outcome);
     }
 
     private void connectFailed(Http3ConnectException cause) {
