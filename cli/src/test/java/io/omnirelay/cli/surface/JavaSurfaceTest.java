@@ -135,15 +135,15 @@ public class JavaSurfaceTest {
     }
 
     public interface Listener {
-        void reported();
+        void told();
     }
 
     public interface LongerListener extends Listener {
-        void reportedMore();
+        void toldMore();
     }
 
     public interface KinderListener extends Listener {
-        default void reportedMore() {}
+        default void toldMore() {}
     }
 
     @Test

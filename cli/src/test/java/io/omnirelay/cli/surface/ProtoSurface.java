@@ -126,7 +126,7 @@ final class ProtoSurface {
         }
         VerbRule rule = rpc.getOptions().getExtension(Annotations.rule);
         if (rule.getSelf()) {
-            lines.add(rpc.getFullName() + " is open to any authenticated caller");
+            lines.add(rpc.getFullName() + " is open to whoever is authenticated");
         }
         // A wider scope includes the narrower ones.
         for (Scope scope : Scope.values()) {
