@@ -27,6 +27,8 @@ public final class TestJvm {
                 "-Xmx256m",
                 "-Xmn64m",
                 "-XX:CompileThresholdScaling=3",
+                "-XX:C1MaxInlineLevel=2",
+                "-XX:C1MaxInlineSize=12",
                 // Large pages exist only on Linux.
                 "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:+UseTransparentHugePages",
