@@ -221,7 +221,7 @@ public final class RebalanceCommand {
             MutationFlags flags,
             String confirmed) {
         try (Session session = shards.mesh.session()) {
-            String id = MeantPlan.open(session, plan);
+            String id = PlanSelector.open(session, plan);
             if (!confirmed.isEmpty()) {
                 flags.confirm(confirmed, id, shards.mesh.streams());
             }
@@ -244,7 +244,7 @@ public final class RebalanceCommand {
                     String plan) {
         String id;
         try (Session session = shards.mesh.session()) {
-            id = MeantPlan.newest(session, plan);
+            id = PlanSelector.newest(session, plan);
         }
         return PlanWatch.run(shards.mesh, id);
     }

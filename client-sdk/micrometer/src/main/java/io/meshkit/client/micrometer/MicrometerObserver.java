@@ -32,6 +32,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  *   <tr><td>{@code meshkit.client.watch.reconnects}</td><td>counter</td><td>{@code method}</td></tr>
  *   <tr><td>{@code meshkit.client.leases}</td><td>gauge: those kept alive now</td><td></td></tr>
  *   <tr><td>{@code meshkit.client.leases.lost}</td><td>counter</td><td></td></tr>
+ *   <tr><td>{@code meshkit.client.shards}</td><td>gauge: those owned now</td><td></td></tr>
+ *   <tr><td>{@code meshkit.client.shards.lost}</td><td>counter</td><td></td></tr>
  * </table>
  */
 public final class MicrometerObserver implements ClientObserver {

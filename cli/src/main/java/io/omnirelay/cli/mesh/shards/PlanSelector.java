@@ -17,11 +17,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Resolves the plan that a command refers to: by its id, or as the only open plan of a namespace or of the registry.
  */
-final class MeantPlan {
+final class PlanSelector {
     private static final Pattern ID = Pattern.compile(".+\\.\\d+");
     private static final String LIST = "omnirelay mesh shards rebalance list";
 
-    private MeantPlan() {}
+    private PlanSelector() {}
 
     /**
      * The id of an open plan.
