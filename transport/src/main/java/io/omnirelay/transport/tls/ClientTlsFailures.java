@@ -31,7 +31,7 @@ public final class ClientTlsFailures {
     private static final Explanation SERVER_UNKNOWN = new Explanation(
             "No trusted CA has signed the server's certificate", "Check that the client's CA file is the server's");
     private static final Explanation SERVER_NAME = new Explanation(
-            "The server's certificate does not match the host name",
+            "The server's certificate was issued for another name",
             "Connect under a name in the certificate, or have the name added to it");
     /** QUIC does not say which. */
     private static final Explanation SERVER_REFUSED = new Explanation(

@@ -195,7 +195,7 @@ class TlsErrorsTest {
     @ValueSource(strings = {"https", "http3", "grpc"})
     void server_underAnotherName_isSaid(String transport) {
         assertThat(failure(asking, transport, "elsewhere.example", TlsMaterial.trusting(CA.pem())))
-                .hasMessageContaining("does not match the host name");
+                .hasMessageContaining("for another name");
     }
 
     @ParameterizedTest
