@@ -43,7 +43,7 @@ public final class ShardOwner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardOwner.class);
     private static final int LOOKS_PER_TTL = 20;
     private static final int WORKERS_MAX = 500;
-    /** Others that can take over do so in this time, also when the registry changes its leader. */
+    /** Once the worker has retired, others that can take over begin to do so in this time, also after an election. */
     private static final Duration QUIET = Duration.ofSeconds(3);
 
     /** The registry may just be changing its leader: shards that are released then have no owner until it has. */
@@ -72,6 +72,8 @@ public final class ShardOwner implements AutoCloseable {
     private State last = State.CLOSED;
 
     private long closingNanos;
+    private boolean retired;
+    private long retiredNanos;
     private long leaseEndedNanos;
     private boolean waitsForHandlers;
     private boolean lettingGo;
@@ -272,8 +274,10 @@ public final class ShardOwner implements AutoCloseable {
             releaseShards();
             return;
         }
-        lease.retire(RETIRE_WITHIN, retired -> {
-            if (retired) {
+        lease.retire(RETIRE_WITHIN, accepted -> {
+            if (accepted) {
+                retired = true;
+                retiredNanos = context.nanoTime();
                 releaseIfAlone();
             } else {
                 releaseShards();
@@ -306,9 +310,9 @@ public final class ShardOwner implements AutoCloseable {
             slots.leaseEnded();
             lease.remove(REMOVE_WITHIN, () -> context.callbacks().execute(this::finish));
         } else if (!lettingGo) {
-            long closingFor = context.nanoTime() - closingNanos;
-            boolean quiet = Math.min(closingFor, slots.quietNanos()) > QUIET.toNanos();
-            if (quiet || closingFor > options.closeWithin().toNanos() / 2) {
+            long now = context.nanoTime();
+            boolean quiet = retired && Math.min(now - retiredNanos, slots.quietNanos()) > QUIET.toNanos();
+            if (quiet || now - closingNanos > options.closeWithin().toNanos() / 2) {
                 releaseShards();
             }
         }

@@ -311,6 +311,23 @@ class ShardOwnerTest {
     }
 
     @Test
+    void close_whenTheRegistryAnswersLate_stillWaitsForOthersToTakeOver() {
+        assign("a", "1");
+        ShardOwner owner = own(a);
+        own(b);
+        world.pass(Duration.ofSeconds(4));
+        owner.startClosing();
+        // The answer to the retirement takes as long as an election after a frozen leader.
+        a.pause();
+        world.pass(Duration.ofMillis(2_500));
+        a.resume();
+        world.pass(Duration.ofSeconds(2));
+        assertThat(a.reported).containsExactly("+1");
+        assign("b", "1");
+        assertThat(a.reported).containsExactly("+1", "-1", "ended");
+    }
+
+    @Test
     void close_alone_waitsForNobody() {
         assign("a", "1");
         own(a).startClosing();
