@@ -22,7 +22,8 @@ public final class ShardClaims {
     /** Shards in one call, as the contract allows. */
     static final int BATCH_MAX = 256;
 
-    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    /** A hand-over reaches the worker shard by shard, and every further call would cost both sides CPU time. */
+    private static final long GATHER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final Steps steps;
     private final IdempotentRetry calls;

@@ -123,6 +123,8 @@ public final class ShardFeed {
 
         @Override
         public void synced(long revision) {
+            // On the watch's thread, because steps must be short.
+            HandOverMessages.load();
             Set<String> all = Set.copyOf(named);
             steps.execute(() -> {
                 failures = 0;
