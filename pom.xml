@@ -70,7 +70,7 @@
          two: the quick compiler alone, the plainest collector and, on Linux, large pages cost it the least CPU time. -->
     <test.heap>1g</test.heap>
     <test.gc>-XX:+UseSerialGC</test.gc>
-    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m ${test.gc} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
+    <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${test.gc} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
     <!-- On two cores the common pool has one thread, which a blocked test would keep from all other tests. -->
     <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.pool>
     <test.jvm.args/>

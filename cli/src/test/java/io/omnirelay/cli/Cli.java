@@ -24,7 +24,7 @@ public final class Cli {
     static final String NODE_OPTIONS =
             "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
                     + " -XX:-BytecodeVerificationRemote -XX:CompileThresholdScaling=3 -XX:C1MaxInlineLevel=2"
-                    + " -XX:C1MaxInlineSize=12 -Xmn64m";
+                    + " -XX:C1MaxInlineSize=12 -Xmn64m -XX:ReservedCodeCacheSize=240m";
 
     private final Map<String, String> environment = new HashMap<>();
     private byte[] input = new byte[0];

@@ -17,8 +17,12 @@ public final class Jvm {
     private static final List<String> LIBRARY_FLAGS =
             List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
-    /** For programs that run briefly and share the cores with others, the quick compiler alone is fastest. */
-    private static final List<String> SHORT_LIVED_FLAGS = List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    /**
+     * For programs that run briefly and share the cores with others, the quick compiler alone is fastest. With the default
+     * sizes, the serial collector would pause them for up to 300 ms whenever compiled code or class metadata has grown.
+     */
+    private static final List<String> SHORT_LIVED_FLAGS = List.of(
+            "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=128m");
 
     private Jvm() {}
 
