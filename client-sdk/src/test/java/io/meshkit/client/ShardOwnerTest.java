@@ -93,6 +93,23 @@ class ShardOwnerTest {
     }
 
     @Test
+    void nextOwner_claimsWhileTheShardIsStillServed_andALateAnswerDoesNotMakeItWait() {
+        assign("a", "1");
+        own(a);
+        own(b);
+        a.releasesAtOnce = false;
+        b.answersArrive = false;
+        assign("b", "1");
+        b.answersArrive = true;
+        assertThat(b.requests).anyMatch(ClaimShardsRequest.class::isInstance);
+
+        // The repeated claim gets the first answer, that the shard is held, after the watch has shown the release.
+        a.letting.get("1").complete(null);
+        world.pass(TTL.plusSeconds(1));
+        assertThat(b.reported).containsExactly("+1");
+    }
+
+    @Test
     void moveThatIsTakenBack_givesTheShardBackWhenItsHandlerHasStopped() {
         assign("a", "1");
         own(a);

@@ -120,10 +120,9 @@ public final class ShardSlots {
         if (slot.shard != null) {
             slot.shard.update(record);
         }
+        // Claim even while another worker holds it: if the call has to find a new leader, the shard is still served
+        // meanwhile.
         slot.waitsUntilNanos = changedNanos;
-        if (record.hasHolder() && !record.getHolder().getNodeId().equals(record.getOwnerNodeId())) {
-            await(slot);
-        }
         settle(slot);
     }
 
@@ -298,7 +297,10 @@ public final class ShardSlots {
         } else {
             enter(slot, Phase.FREE);
             if (outcome.getKind() == ShardClaimOutcome.Kind.WAITING) {
-                await(slot);
+                // A record that has arrived since the claim may already show the release.
+                if (asked.equals(slot.wanted)) {
+                    await(slot);
+                }
             } else {
                 // A newer record will say what has changed.
                 slot.refusedBy = slot.heldSince == context.failovers() ? asked : null;
