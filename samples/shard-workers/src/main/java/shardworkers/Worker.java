@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** One worker process. Its work on a shard is to record, every few milliseconds, that it is working. */
+/** One worker process. Its work on a shard is to record, fifty times a second, that it is working. */
 final class Worker implements ShardHandler {
-    private static final long PACE_MS = 5;
+    private static final long PACE_MS = 20;
 
     private final Map<String, Work> works = new ConcurrentHashMap<>();
     private final Holds holds;
