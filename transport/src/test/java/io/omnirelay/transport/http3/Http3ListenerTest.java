@@ -64,7 +64,10 @@ class Http3ListenerTest {
             assertThat(answer.headers()).containsEntry("x-omnirelay-transport", "http3;json");
             assertThat(answer.body()).isEqualTo(reference.body());
             reference.headers().map().forEach((name, values) -> {
-                if (!name.startsWith(":") && !name.equals("x-omnirelay-transport") && !name.equals("alt-svc")) {
+                if (name.equals("date")) {
+                    // The two responses may be from different seconds.
+                    assertThat(answer.headers()).containsKey(name);
+                } else if (!name.startsWith(":") && !name.equals("x-omnirelay-transport") && !name.equals("alt-svc")) {
                     assertThat(answer.headers()).containsEntry(name, values.get(0));
                 }
             });
