@@ -6,7 +6,6 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.rebalance.Rebalancing;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.MoveShardsRequest;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Moves shards while its member leads. It models the registry's rebalancer, which has its own thread; the real domain
@@ -18,7 +17,6 @@ final class SimRebalancer {
 
     private final SimNode node;
     private long term;
-    private long electedNanos;
     private long unevenMs;
     private long made;
 
@@ -33,13 +31,12 @@ final class SimRebalancer {
         }
         if (term != node.term()) {
             term = node.term();
-            electedNanos = node.world.clock().nanos();
             unevenMs = 0;
         }
         StoreView view = node.state.seen(node.state.view());
         long nowMs = Math.max(node.world.clock().wallMs(node.id), StateMeta.lastAppliedTimeMs(view));
-        long leaderForMs = TimeUnit.NANOSECONDS.toMillis(node.world.clock().nanos() - electedNanos);
-        Rebalancing.Next next = Rebalancing.next(view, SimWorkers.NAMESPACE, nowMs, unevenMs, leaderForMs);
+        // No pause after an election: safety must not depend on it, and short schedules would hardly move a shard.
+        Rebalancing.Next next = Rebalancing.next(view, SimWorkers.NAMESPACE, nowMs, unevenMs, Long.MAX_VALUE);
         unevenMs = next.unevenMs();
         for (Message proposal : next.proposals()) {
             Message request = proposal instanceof MoveShardsRequest move
