@@ -110,6 +110,8 @@ class MembershipTest {
         start(SNAPSHOTS);
         Member joiner = quorum.startJoiner();
         quorum.change(from -> from.with(joiner));
+        // Three of four members commit the change, so the joiner's log may not contain it yet.
+        quorum.requireSameState();
         quorum.stop(joiner.id());
         quorum.put("b");
 
