@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * {@link MeshKitClient#own} starts it.
  *
  * <p>The registry assigns each shard an owner. The worker claims its shards and has the {@link ShardHandler} work on
- * them. It releases a shard once that has been reassigned and the handler has stopped. All shards share one lease. When
+ * them. It releases a shard once the next owner has claimed it and the handler has stopped. All shards share one lease. When
  * the lease is about to expire, because the registry is unreachable or the process was paused, the worker first stops
  * its work and then claims its shards again. Thread-safe.
  */
@@ -133,7 +133,7 @@ public final class ShardOwner implements AutoCloseable {
     /** Begins; returns at once. */
     void start() {
         steps.execute(() -> {
-            // Others release shards for a new worker at once. Its watch may first have to get past a dead node.
+            // A new worker is assigned shards at once. Its watch may first have to get past a dead node.
             feed.start(lease::register);
             look();
         });
@@ -304,11 +304,12 @@ public final class ShardOwner implements AutoCloseable {
             return;
         }
         if (slots.busy() == 0) {
-            ending = true;
-            feed.close();
-            // The holds end with the worker.
-            slots.leaseEnded();
-            lease.remove(REMOVE_WITHIN, () -> context.callbacks().execute(this::finish));
+            // A release reaches the next owner directly, whereas a removal has to wait for the leader's rebalancer.
+            if (slots.releasing() == 0 || slots.quietNanos() >= REMOVE_WITHIN.toNanos()) {
+                remove();
+            } else {
+                steps.later(this::lookWhetherHandedOver, REMOVE_WITHIN.toNanos());
+            }
         } else if (!lettingGo) {
             long now = context.nanoTime();
             boolean quiet = retired && Math.min(now - retiredNanos, slots.quietNanos()) > QUIET.toNanos();
@@ -316,6 +317,14 @@ public final class ShardOwner implements AutoCloseable {
                 releaseShards();
             }
         }
+    }
+
+    private void remove() {
+        ending = true;
+        feed.close();
+        // The holds end with the worker.
+        slots.leaseEnded();
+        lease.remove(REMOVE_WITHIN, () -> context.callbacks().execute(this::finish));
     }
 
     private void finish() {

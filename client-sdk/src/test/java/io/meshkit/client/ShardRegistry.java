@@ -46,6 +46,9 @@ final class ShardRegistry {
     private long leases;
     private long revision;
 
+    /** False for a quorum below feature level 3. */
+    boolean releasesAfterClaim = true;
+
     ShardRegistry(OwnershipWorld world) {
         this.world = world;
     }
@@ -72,10 +75,24 @@ final class ShardRegistry {
                 id,
                 shard -> shard.getOwnerNodeId().equals(nodeId)
                         ? shard
-                        : shard.toBuilder()
+                        : awaitingClaim(
+                                        shard,
+                                        workers.containsKey(nodeId)
+                                                && !shard.getHolder()
+                                                        .getNodeId()
+                                                        .equals(nodeId))
+                                .toBuilder()
                                 .setOwnerNodeId(nodeId)
                                 .setOwnerEpoch(shard.getOwnerEpoch() + 1)
                                 .build());
+    }
+
+    private Shard awaitingClaim(Shard shard, boolean awaits) {
+        return shard.hasHolder() && releasesAfterClaim
+                ? shard.toBuilder()
+                        .setHolder(shard.getHolder().toBuilder().setAwaitsClaim(awaits))
+                        .build()
+                : shard;
     }
 
     void change(String id, UnaryOperator<Shard> how) {
@@ -246,6 +263,7 @@ final class ShardRegistry {
             return ShardClaimOutcome.newBuilder().setKind(Kind.OUTDATED);
         }
         if (isHeld(shard)) {
+            change(claim.getShardId(), held -> awaitingClaim(held, false));
             return ShardClaimOutcome.newBuilder()
                     .setKind(Kind.WAITING)
                     .setHolderNodeId(shard.getHolder().getNodeId());

@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Shard;
+import io.meshkit.v1.WatchShardsRequest;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -11,15 +12,15 @@ import java.util.Map;
 /** What one process learns of the shards that it shall own: in order, late, and sometimes all anew. */
 final class ShardWatch {
     private final WorkerProcess process;
-    private final String owner;
+    private final WatchShardsRequest request;
     private final InformerHandler<Shard> handler;
     private final Map<String, Shard> cache = new HashMap<>();
     private final Deque<Runnable> coming = new ArrayDeque<>();
     private boolean open = true;
 
-    ShardWatch(WorkerProcess process, String owner, InformerHandler<Shard> handler) {
+    ShardWatch(WorkerProcess process, WatchShardsRequest request, InformerHandler<Shard> handler) {
         this.process = process;
-        this.owner = owner;
+        this.request = request;
         this.handler = handler;
     }
 
@@ -64,7 +65,11 @@ final class ShardWatch {
     private void apply(Shard shard) {
         String name = shard.getNamespace() + "/" + shard.getShardId();
         Shard before = cache.get(name);
-        if (owner.isEmpty() || shard.getOwnerNodeId().equals(owner)) {
+        String owner = request.getOwnerNodeId();
+        boolean awaitsClaim = request.getIncludeAwaitingClaim()
+                && shard.getHolder().getAwaitsClaim()
+                && shard.getHolder().getNodeId().equals(owner);
+        if (owner.isEmpty() || shard.getOwnerNodeId().equals(owner) || awaitsClaim) {
             cache.put(name, shard);
             if (before == null) {
                 handler.added(name, shard);

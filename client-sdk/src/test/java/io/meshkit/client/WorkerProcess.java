@@ -187,7 +187,7 @@ final class WorkerProcess implements OwnerContext, ShardHandler, PeerHold {
 
     @Override
     public Runnable follow(WatchShardsRequest request, InformerHandler<Shard> handler) {
-        watch = new ShardWatch(this, request.getOwnerNodeId(), handler);
+        watch = new ShardWatch(this, request, handler);
         world.registry.watch(watch);
         if (watchesOpen) {
             resync();

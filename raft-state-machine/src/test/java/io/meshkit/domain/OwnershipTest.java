@@ -3,15 +3,21 @@ package io.meshkit.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.query.InitialState;
+import io.meshkit.domain.query.WatchFilter;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.LeaseStep;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.ReleaseShardsRequest;
+import io.meshkit.v1.RetireWorkerRequest;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardClaimOutcome;
 import io.meshkit.v1.ShardClaimsResponse;
 import io.meshkit.v1.ShardStatus;
+import io.meshkit.v1.WatchShardsRequest;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -77,6 +83,54 @@ class OwnershipTest {
         ShardClaimOutcome taken = claim("b", leaseB, shard().getOwnerEpoch());
         assertThat(taken.getKind()).isEqualTo(ShardClaimOutcome.Kind.HELD);
         assertThat(taken.getEpoch()).isGreaterThan(held.getEpoch());
+    }
+
+    @Test
+    void holderWatchesTheShardUntilTheNextOwnerHasClaimed() {
+        claim("a", leaseA, 1);
+        registry.mutate(Make.assign(ShardFleet.NS, "s", "b"));
+        assertThat(shard().getHolder().getAwaitsClaim()).isTrue();
+        assertThat(isWatchedByA(true)).isTrue();
+        assertThat(isWatchedByA(false)).isFalse();
+
+        claim("b", leaseB, shard().getOwnerEpoch());
+        assertThat(shard().getHolder().getNodeId()).isEqualTo("a");
+        assertThat(isWatchedByA(true)).isFalse();
+    }
+
+    private boolean isWatchedByA(boolean includeAwaitingClaim) {
+        WatchShardsRequest watch = WatchShardsRequest.newBuilder()
+                .setNamespace(ShardFleet.NS)
+                .setOwnerNodeId("a")
+                .setIncludeAwaitingClaim(includeAwaitingClaim)
+                .build();
+        return !InitialState.read(registry.store, WatchFilter.of(watch, new Check()), new byte[0])
+                .records()
+                .isEmpty();
+    }
+
+    @Test
+    void holderAwaitsOnlyAnotherWorker() {
+        claim("a", leaseA, 1);
+        registry.mutate(Make.register(Peer.newBuilder().setId("no-worker").build()));
+        for (String owner : List.of("a", "", "no-worker")) {
+            registry.mutate(Make.shard(ShardFleet.NS, "s", "b"));
+            assertThat(shard().getHolder().getAwaitsClaim()).isTrue();
+            registry.mutate(Make.assign(ShardFleet.NS, "s", owner));
+            assertThat(shard().getHolder().getAwaitsClaim()).as(owner).isFalse();
+        }
+    }
+
+    @Test
+    void holderThatRetiresAwaitsTheClaim() {
+        claim("a", leaseA, 1);
+        registry.mutate(RetireWorkerRequest.newBuilder()
+                .setNamespace(ShardFleet.NS)
+                .setNodeId("a")
+                .build());
+        fleet.lead();
+        assertThat(shard().getOwnerNodeId()).isEqualTo("b");
+        assertThat(shard().getHolder().getAwaitsClaim()).isTrue();
     }
 
     @Test

@@ -28,11 +28,9 @@ import io.meshkit.v1.RebalancePlanState;
 import io.meshkit.v1.RebalancePolicy;
 import io.meshkit.v1.RebalanceState;
 import io.meshkit.v1.ResumeRebalancePlanRequest;
-import io.meshkit.v1.RetireWorkerRequest;
 import io.meshkit.v1.RollbackRebalancePlanRequest;
 import io.meshkit.v1.Shard;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -74,24 +72,6 @@ class RebalancingTest {
                         ListRebalanceStatusResponse.class)
                 .getStatuses(0)
                 .getState();
-    }
-
-    @Test
-    void newLeaderRepairsAtOnce_butLeavesWorkingHoldersTheirShardsUntilWatchesHaveMoved() {
-        fleet.shards(30).start("a", "b", "c").settleFor(WHILE);
-        fleet.electedMs = registry.nowMs;
-        fleet.die("a");
-        registry.mutate(RetireWorkerRequest.newBuilder()
-                .setNamespace(ShardFleet.NS)
-                .setNodeId("b")
-                .setLeaseId(fleet.processes.get("b").lease)
-                .build());
-
-        assertThat(fleet.settle().owned()).isEqualTo(Map.of("b", 10, "c", 20));
-        registry.nowMs += 1_499;
-        assertThat(fleet.lead()).isFalse();
-        registry.nowMs += 1;
-        assertThat(fleet.settle().owned()).isEqualTo(Map.of("c", 30));
     }
 
     @Test

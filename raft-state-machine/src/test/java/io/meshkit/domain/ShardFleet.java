@@ -37,9 +37,6 @@ public final class ShardFleet implements AutoCloseable {
     /** By node: its lease, and the epoch of each shard that it works on. */
     final TreeMap<String, Process> processes = new TreeMap<>();
 
-    /** When the leader was elected; long ago, unless a test says otherwise. */
-    long electedMs;
-
     private long unevenMs;
     RebalanceStatus status = RebalanceStatus.getDefaultInstance();
 
@@ -104,8 +101,7 @@ public final class ShardFleet implements AutoCloseable {
 
     /** One look of the leader. @return whether it proposed anything */
     boolean lead() {
-        Rebalancing.Next next =
-                Rebalancing.next(registry.store, NS, registry.nowMs, unevenMs, registry.nowMs - electedMs);
+        Rebalancing.Next next = Rebalancing.next(registry.store, NS, registry.nowMs, unevenMs);
         unevenMs = next.unevenMs();
         status = next.status();
         List<Message> proposals = new ArrayList<>(next.proposals());

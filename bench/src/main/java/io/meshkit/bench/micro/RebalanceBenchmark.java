@@ -119,6 +119,6 @@ public class RebalanceBenchmark {
     /** A look that finds nothing to do yet, as after every change. */
     @Benchmark
     public Rebalancing.Next look() {
-        return Rebalancing.next(store, NAMESPACE, 1, 0, Long.MAX_VALUE);
+        return Rebalancing.next(store, NAMESPACE, 1, 0);
     }
 }

@@ -35,8 +35,7 @@ final class SimRebalancer {
         }
         StoreView view = node.state.seen(node.state.view());
         long nowMs = Math.max(node.world.clock().wallMs(node.id), StateMeta.lastAppliedTimeMs(view));
-        // No pause after an election: safety must not depend on it, and short schedules would hardly move a shard.
-        Rebalancing.Next next = Rebalancing.next(view, SimWorkers.NAMESPACE, nowMs, unevenMs, Long.MAX_VALUE);
+        Rebalancing.Next next = Rebalancing.next(view, SimWorkers.NAMESPACE, nowMs, unevenMs);
         unevenMs = next.unevenMs();
         for (Message proposal : next.proposals()) {
             Message request = proposal instanceof MoveShardsRequest move

@@ -33,6 +33,8 @@ public final class FeatureLevel {
     public static final int RECOVERY = 3;
     /** An upsert that names no owner leaves a shard with its worker. */
     public static final int UPSERT_KEEPS_WORKER = 3;
+    /** A shard's holder is asked to release it only once the next owner's worker has claimed it. */
+    public static final int RELEASE_AFTER_CLAIM = 3;
 
     /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
     public static final int NEWEST = 3;

@@ -152,6 +152,9 @@ public final class HoldHandlers {
             return outcome(claim, ShardClaimOutcome.Kind.OUTDATED).build();
         }
         if (Holds.isHeld(context.view(), shard)) {
+            if (shard.getHolder().getAwaitsClaim()) {
+                context.change(ref, shard, Holds.awaitingClaim(shard, false));
+            }
             return outcome(claim, ShardClaimOutcome.Kind.WAITING)
                     .setHolderNodeId(shard.getHolder().getNodeId())
                     .build();

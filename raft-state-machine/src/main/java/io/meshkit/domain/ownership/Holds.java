@@ -1,8 +1,11 @@
 package io.meshkit.domain.ownership;
 
 import static io.meshkit.domain.records.ShardKind.SHARD;
+import static io.meshkit.domain.records.WorkerKind.WORKER;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.validation.Errors;
@@ -22,6 +25,28 @@ public final class Holds {
     /** Whether a worker holds the shard. */
     public static boolean isHeld(StoreView view, Shard shard) {
         return shard.hasHolder() && LeaseRows.get(view, shard.getHolder().getLeaseId()) != null;
+    }
+
+    /** The changed shard. If its owner has changed, its holder waits for the claim of that owner's worker, if it has one. */
+    public static Shard reassigned(CommandContext context, @Nullable Shard before, Shard after) {
+        String owner = after.getOwnerNodeId();
+        if (before == null
+                || before.getOwnerNodeId().equals(owner)
+                || !after.hasHolder()
+                || context.featureLevel() < FeatureLevel.RELEASE_AFTER_CLAIM) {
+            return after;
+        }
+        return awaitingClaim(
+                after,
+                !owner.isEmpty()
+                        && !owner.equals(after.getHolder().getNodeId())
+                        && WORKER.exists(context.view(), WORKER.ref(after.getNamespace(), owner)));
+    }
+
+    static Shard awaitingClaim(Shard shard, boolean awaits) {
+        return shard.toBuilder()
+                .setHolder(shard.getHolder().toBuilder().setAwaitsClaim(awaits))
+                .build();
     }
 
     /** The shard without a holder. Its epoch is then one that nobody has held. */

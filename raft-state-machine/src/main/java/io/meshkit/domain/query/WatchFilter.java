@@ -18,6 +18,7 @@ import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
+import io.meshkit.v1.Shard;
 import io.meshkit.v1.WatchClustersRequest;
 import io.meshkit.v1.WatchConfigRequest;
 import io.meshkit.v1.WatchEventType;
@@ -97,7 +98,7 @@ public final class WatchFilter {
                                 "a shard id without a namespace",
                                 "name the namespace too");
                 String name = shards.getShardId().isEmpty() ? "" : shards.getNamespace() + "/" + shards.getShardId();
-                var matches = ShardQueries.filter(listOf(shards), check);
+                var matches = shardFilter(shards, check);
                 String namespace = shards.getNamespace();
                 yield name.isEmpty() && !namespace.isEmpty()
                         ? new WatchFilter(
@@ -127,6 +128,21 @@ public final class WatchFilter {
                 throw new IllegalArgumentException(
                         "not a watch: " + request.getDescriptorForType().getFullName());
         };
+    }
+
+    private static Predicate<Shard> shardFilter(WatchShardsRequest request, Check check) {
+        ListShardsRequest list = listOf(request);
+        Predicate<Shard> owned = ShardQueries.filter(list, check);
+        if (!request.getIncludeAwaitingClaim() || !check.isClean()) {
+            return owned;
+        }
+        Predicate<Shard> held = ShardQueries.filter(
+                list.toBuilder()
+                        .clearOwnerNodeId()
+                        .setHolderNodeId(list.getOwnerNodeId())
+                        .build(),
+                check);
+        return owned.or(shard -> shard.getHolder().getAwaitsClaim() && held.test(shard));
     }
 
     /** Takes no other filter: rights that are narrowed to one would be checked against it, and get everything. */

@@ -130,7 +130,9 @@ public final class LeaderHandlers {
         if (Rebalancing.losesLeader(owners, shard.getLeaderId())) {
             next.setLeaderId(owner);
         }
-        return shard.hasHolder() && !Holds.isHeld(context.view(), shard) ? Holds.ended(next.build()) : next.build();
+        return shard.hasHolder() && !Holds.isHeld(context.view(), shard)
+                ? Holds.ended(next.build())
+                : Holds.reassigned(context, shard, next.build());
     }
 
     private static @Nullable ErrorDetail advance(CommandContext context, AdvanceRebalancePlanRequest request) {
@@ -143,7 +145,9 @@ public final class LeaderHandlers {
         if (!steps.plan().equals(plan)) {
             context.change(ref, plan, steps.plan());
         }
-        steps.changes().forEach(change -> context.change(change.ref(), change.before(), change.after()));
+        steps.changes()
+                .forEach(change -> context.change(
+                        change.ref(), change.before(), Holds.reassigned(context, change.before(), change.after())));
         return null;
     }
 

@@ -148,7 +148,10 @@ final class PlanSteps {
      */
     private RebalanceMove takeBack(RebalanceMove move, RecordRef<Shard> ref, Shard shard) {
         give(ref, shard, move.getFromNodeId());
-        String why = move.getFromNodeId() + " did not let go within " + policy.moveTimeoutMs() + " ms";
+        String why = (shard.getHolder().getAwaitsClaim()
+                        ? move.getToNodeId() + " did not claim it"
+                        : move.getFromNodeId() + " did not let go")
+                + " within " + policy.moveTimeoutMs() + " ms";
         return move.getAttempts() < ATTEMPTS_MAX
                 ? ended(move, RebalanceMove.State.PENDING, why + "; it is tried again").toBuilder()
                         .setOwnerEpoch(nextEpoch(shard))

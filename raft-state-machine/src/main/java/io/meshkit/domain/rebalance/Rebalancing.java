@@ -34,23 +34,15 @@ public final class Rebalancing {
     /** A plan for a new worker may move this many shards, even if that is more than the default share. */
     private static final int NEW_WORKER_MOVES = 64;
 
-    /**
-     * A new leader takes no shard from a working holder for this long. The next owner's watch may still be on the former
-     * leader, and the shard would be idle until the watch has moved.
-     */
-    private static final long AFTER_ELECTION_MS = 1_500;
-
     private final StoreView view;
     private final Fleet fleet;
     private final long nowMs;
-    private final long handOverAtMs;
     private long lookAtMs = Long.MAX_VALUE;
 
-    private Rebalancing(StoreView view, Fleet fleet, long nowMs, long leaderForMs) {
+    private Rebalancing(StoreView view, Fleet fleet, long nowMs) {
         this.view = view;
         this.fleet = fleet;
         this.nowMs = nowMs;
-        this.handOverAtMs = nowMs + Math.max(0, AFTER_ELECTION_MS - leaderForMs);
     }
 
     /**
@@ -63,12 +55,9 @@ public final class Rebalancing {
      */
     public record Next(List<Message> proposals, RebalanceStatus status, long unevenMs, long lookAtMs) {}
 
-    /**
-     * @param unevenMs    what the last answer for this namespace said; 0 for a new leader
-     * @param leaderForMs how long the caller has been the leader
-     */
-    public static Next next(StoreView view, String namespace, long nowMs, long unevenMs, long leaderForMs) {
-        return new Rebalancing(view, Fleet.read(view, namespace), nowMs, leaderForMs).next(unevenMs);
+    /** @param unevenMs what the last answer for this namespace said; 0 for a new leader */
+    public static Next next(StoreView view, String namespace, long nowMs, long unevenMs) {
+        return new Rebalancing(view, Fleet.read(view, namespace), nowMs).next(unevenMs);
     }
 
     private Next next(long unevenMs) {
@@ -78,9 +67,6 @@ public final class Rebalancing {
         List<Message> assignments = assignments(balancer);
         if (!assignments.isEmpty()) {
             return new Next(assignments, status, unevenMs, nowMs);
-        }
-        if (nowMs < handOverAtMs) {
-            return new Next(List.of(), status, unevenMs, Math.min(lookAtMs, handOverAtMs));
         }
         RebalancePlan open = Plans.open(plans);
         if (open != null) {
@@ -203,9 +189,6 @@ public final class Rebalancing {
             if (fleet.needsOwner(slot)) {
                 if (slot.epoch() == 0 && fleet.owners().areWorkers() && nowMs < gatheredMs) {
                     lookAtMs = Math.min(lookAtMs, gatheredMs);
-                    continue;
-                }
-                if (!slot.holder().isEmpty() && nowMs < handOverAtMs) {
                     continue;
                 }
                 owner = nextOwner(balancer, slot);

@@ -138,7 +138,7 @@ public final class ShardHandlers {
         if (asked.getStatus() == ShardStatus.SHARD_STATUS_UNSPECIFIED) {
             shard.setStatus(current == null ? ShardStatus.SHARD_STATUS_ACTIVE : current.getStatus());
         }
-        return Decision.put(shard.build());
+        return Decision.put(Holds.reassigned(context, current, shard.build()));
     }
 
     /**
@@ -168,14 +168,15 @@ public final class ShardHandlers {
             return Decision.refuse(refusal);
         }
         boolean moves = !current.getOwnerNodeId().equals(request.getOwnerNodeId());
-        return Decision.put(current.toBuilder()
+        Shard assigned = current.toBuilder()
                 .setOwnerNodeId(request.getOwnerNodeId())
                 .setLeaderId(request.getLeaderId())
                 .setOwnerEpoch(
                         moves
                                 ? ShardKind.nextOwnerEpoch(current.getOwnerEpoch(), context.epochBase())
                                 : current.getOwnerEpoch())
-                .build());
+                .build();
+        return Decision.put(Holds.reassigned(context, current, assigned));
     }
 
     /** A deleted shard could be created again and claimed while its holder still works on it. */

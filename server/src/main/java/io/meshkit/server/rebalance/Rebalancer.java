@@ -72,9 +72,6 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
     private final TreeSet<String> draining = new TreeSet<>();
 
     private boolean leads;
-    private long term;
-    /** When this thread first saw the node lead in that term. */
-    private long electedNanos;
 
     public Rebalancer(RebalanceMetrics metrics, Replica replica, InstantSource clock) {
         this.metrics = metrics;
@@ -112,10 +109,6 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
                     leads = false;
                     metrics.forget();
                     continue;
-                }
-                if (term != replica.currentTerm()) {
-                    term = replica.currentTerm();
-                    electedNanos = System.nanoTime();
                 }
                 boolean begins = !leads;
                 leads = true;
@@ -194,8 +187,7 @@ public final class Rebalancer implements ApplyListener, AutoCloseable {
 
     private List<Message> look(StoreView view, String namespace, long nowMs, Known before) {
         long from = System.nanoTime();
-        long leaderForMs = TimeUnit.NANOSECONDS.toMillis(from - electedNanos);
-        Rebalancing.Next next = Rebalancing.next(view, namespace, nowMs, before.unevenMs(), leaderForMs);
+        Rebalancing.Next next = Rebalancing.next(view, namespace, nowMs, before.unevenMs());
         boolean isIdle = next.proposals().isEmpty();
         if (isIdle && !Namespaces.isGoverned(view, namespace)) {
             known.remove(namespace);

@@ -29,6 +29,7 @@ public final class ShardFeed {
         this.request = WatchShardsRequest.newBuilder()
                 .setNamespace(namespace)
                 .setOwnerNodeId(nodeId)
+                .setIncludeAwaitingClaim(true)
                 .build();
         this.slots = slots;
         this.failovers = context.failovers();
@@ -107,12 +108,17 @@ public final class ShardFeed {
         @Override
         public void added(String name, Shard record) {
             named.add(record.getShardId());
-            steps.execute(() -> slots.seen(record));
+            seen(record);
         }
 
         @Override
         public void updated(String name, Shard before, Shard after) {
-            steps.execute(() -> slots.seen(after));
+            seen(after);
+        }
+
+        private void seen(Shard record) {
+            boolean owns = record.getOwnerNodeId().equals(request.getOwnerNodeId());
+            steps.execute(owns ? () -> slots.seen(record) : () -> slots.reassigned(record));
         }
 
         @Override
@@ -123,8 +129,6 @@ public final class ShardFeed {
 
         @Override
         public void synced(long revision) {
-            // On the watch's thread, because steps must be short.
-            HandOverMessages.load();
             Set<String> all = Set.copyOf(named);
             steps.execute(() -> {
                 failures = 0;

@@ -49,6 +49,9 @@ final class ShardSlot {
     long releasedEpoch = -1;
     /** While another holds the shard. */
     long waitsUntilNanos;
+    /** While the shard has another owner that has not claimed it: until when this worker waits for that. */
+    @Nullable
+    Long keepsUntilNanos;
     /** After a failure. */
     long pausesUntilNanos;
 
@@ -121,6 +124,10 @@ final class ShardSlot {
     /** The record is older than what this worker has done or received since. */
     boolean isOutdated(Shard record) {
         return record.getOwnerEpoch() <= releasedEpoch || record.equals(refusedBy);
+    }
+
+    boolean awaitsClaim(long nowNanos) {
+        return keepsUntilNanos != null && keepsUntilNanos - nowNanos > 0;
     }
 
     /** Whether it is too early to claim it. */

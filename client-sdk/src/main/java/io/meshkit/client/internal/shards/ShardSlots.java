@@ -34,6 +34,12 @@ public final class ShardSlots {
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final long AWAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    /**
+     * How long a shard is served for a next owner that does not claim it, which a worker without this SDK may do only
+     * after the release. With the default TTL, the lease of a next owner that has died expires first.
+     */
+    private static final long AWAIT_CLAIM_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     private final OwnerContext context;
     private final Steps steps;
     private final HandlerCalls handler;
@@ -47,12 +53,13 @@ public final class ShardSlots {
     private boolean claiming = true;
     private boolean keeping = true;
     private int busy;
+    private int releasing;
     private long changedNanos;
 
     /**
      * @param held         shows others what is owned
      * @param refused      receives the lease with which a call was refused, and why
-     * @param idle         is run, as a step, when no handler works on any shard any more
+     * @param idle         is run, as a step, when the last handler has stopped, and when the last release is confirmed
      */
     public ShardSlots(
             OwnerContext context,
@@ -120,9 +127,34 @@ public final class ShardSlots {
         if (slot.shard != null) {
             slot.shard.update(record);
         }
-        // Claim even while another worker holds it: if the call has to find a new leader, the shard is still served
-        // meanwhile.
+        slot.keepsUntilNanos = null;
         slot.waitsUntilNanos = changedNanos;
+        ShardHolder holder = record.getHolder();
+        if (record.hasHolder()
+                && !holder.getAwaitsClaim()
+                && !holder.getNodeId().equals(record.getOwnerNodeId())) {
+            await(slot);
+        }
+        settle(slot);
+    }
+
+    /** A shard that this worker holds has another owner, which has not claimed it yet. */
+    void reassigned(Shard record) {
+        changedNanos = context.nanoTime();
+        ShardSlot slot = slots.get(record.getShardId());
+        if (slot == null) {
+            return;
+        }
+        if (record.getStatus() != ShardStatus.SHARD_STATUS_ACTIVE) {
+            slot.keepsUntilNanos = null;
+        } else if (slot.wanted != null) {
+            slot.keepsUntilNanos = changedNanos + AWAIT_CLAIM_NANOS;
+            steps.later(() -> settle(slot), AWAIT_CLAIM_NANOS);
+        }
+        slot.wanted = null;
+        if (slot.shard != null) {
+            slot.shard.update(record);
+        }
         settle(slot);
     }
 
@@ -138,6 +170,7 @@ public final class ShardSlots {
         ShardSlot slot = slots.get(shardId);
         if (slot != null) {
             slot.wanted = null;
+            slot.keepsUntilNanos = null;
             settle(slot);
         }
     }
@@ -154,11 +187,19 @@ public final class ShardSlots {
         return busy;
     }
 
-    /** Since a shard came, went, or got on; none, while a handler is releasing one. */
+    /** Shards whose release the registry has not confirmed yet. */
+    public int releasing() {
+        return releasing;
+    }
+
+    /** The time since any shard last changed; 0 while one is being handed over. */
     public long quietNanos() {
-        boolean handingOver =
-                slots.values().stream().anyMatch(slot -> slot.phase == Phase.STOPPING || slot.phase == Phase.DRAINING);
-        return handingOver ? 0 : context.nanoTime() - changedNanos;
+        long now = context.nanoTime();
+        boolean handingOver = slots.values().stream()
+                .anyMatch(slot -> slot.phase == Phase.STOPPING
+                        || slot.phase == Phase.DRAINING
+                        || (slot.phase.busy() && slot.awaitsClaim(now)));
+        return handingOver ? 0 : now - changedNanos;
     }
 
     /** Names the handlers that take long, and asks for the holds from before a failover. */
@@ -229,7 +270,7 @@ public final class ShardSlots {
             case SERVING -> {
                 if (lost) {
                     lose(slot);
-                } else if (slot.wanted == null || !keeping) {
+                } else if (!keeping || (slot.wanted == null && !slot.awaitsClaim(context.nanoTime()))) {
                     stop(slot);
                 }
             }
@@ -245,9 +286,9 @@ public final class ShardSlots {
     }
 
     private void enter(ShardSlot slot, Phase phase) {
-        int before = busy;
         busy += (phase.busy() ? 1 : 0) - (slot.phase.busy() ? 1 : 0);
-        if (before > 0 && busy == 0) {
+        releasing += (phase == Phase.RELEASING ? 1 : 0) - (slot.phase == Phase.RELEASING ? 1 : 0);
+        if (busy == 0 && (slot.phase.busy() || (slot.phase == Phase.RELEASING && releasing == 0))) {
             steps.execute(idle);
         }
         slot.enter(phase, context.nanoTime());
