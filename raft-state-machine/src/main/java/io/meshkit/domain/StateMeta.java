@@ -3,6 +3,9 @@ package io.meshkit.domain;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.records.PeerIndexes;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.ErrorDetail;
@@ -106,6 +109,8 @@ public final class StateMeta {
         WriteBatch batch = new WriteBatch();
         StateRow row = StateRows.read(view);
         if (row.getFeatureLevel() < FeatureLevel.NEWEST) {
+            PeerIndexes.backfill(
+                    view, FeatureLevel.of(row), FeatureLevel.NEWEST, key -> batch.put(Tables.INDEX, key, Bytes.NONE));
             row = row.toBuilder()
                     .setFeatureLevel(FeatureLevel.NEWEST)
                     .setFeatureVersion(version)

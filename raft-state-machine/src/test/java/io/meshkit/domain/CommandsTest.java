@@ -46,6 +46,7 @@ import io.meshkit.v1.Rebalance;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.RecoverRequest;
+import io.meshkit.v1.RemoveLeftPeersRequest;
 import io.meshkit.v1.ReplicateRequest;
 import io.meshkit.v1.ReplicationProto;
 import io.meshkit.v1.ResignRequest;
@@ -72,6 +73,7 @@ class CommandsTest {
             InstallQuorumKeyRequest.getDescriptor(),
             CompactJournalRequest.getDescriptor(),
             ForgetExpiredRequest.getDescriptor(),
+            RemoveLeftPeersRequest.getDescriptor(),
             RecoverRequest.getDescriptor(),
             RaiseFeatureLevelRequest.getDescriptor(),
             SeedAccessRequest.getDescriptor(),

@@ -66,7 +66,7 @@ public final class Make {
         return register(id).toBuilder().setLeaseTtl(Durations.fromMillis(ttlMs)).build();
     }
 
-    static LeavePeerRequest leave(String id, long lease) {
+    public static LeavePeerRequest leave(String id, long lease) {
         return LeavePeerRequest.newBuilder().setId(id).setLeaseId(lease).build();
     }
 

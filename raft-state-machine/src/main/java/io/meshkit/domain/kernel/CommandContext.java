@@ -196,6 +196,9 @@ public final class CommandContext {
             throw new IllegalStateException("feature level " + level + " after " + counters.featureLevel);
         }
         counters.featureLevel = level;
+        if (nextRevision == 1 && level >= FeatureLevel.PEER_INDEXES) {
+            counters.firstFeatureLevel = level;
+        }
         counters.featureVersion = version;
         isEvent = nextRevision > 1;
     }
@@ -380,6 +383,11 @@ public final class CommandContext {
     /** Stages an additional row of the record's kind. */
     public void putRow(Table table, byte[] key, Message row) {
         overlay.put(table, key, Bytes.of(row));
+    }
+
+    /** Stages an index row of an existing record, for an index that is new. */
+    public void putIndexRow(byte[] key) {
+        overlay.put(Tables.INDEX, key, Bytes.NONE);
     }
 
     /** Stages the key that seals tokens, replacing any other. Creates no revision. */

@@ -4,6 +4,7 @@ import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RegistryCounters;
+import io.meshkit.v1.StateRow;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,11 @@ public final class FencingFloor {
     /** The floor by the clock and the state's own numbers. */
     static long of(StateCounters counters) {
         return Math.max(counters.timeMs * PER_MS, highest(counters.issued()) + 1);
+    }
+
+    /** When the state last took the place of another, Unix ms; long ago if it never did. */
+    public static long raisedAtMs(StateRow state) {
+        return state.getEpochBase() / PER_MS;
     }
 
     /** Why numbers cannot continue from the floor, or null. */

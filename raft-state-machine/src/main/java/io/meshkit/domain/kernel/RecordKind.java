@@ -51,6 +51,11 @@ public interface RecordKind<T extends Message> {
         return List.of();
     }
 
+    /** As {@link #indexKeys(Message)}, with the keys of the indexes that were added up to that feature level. */
+    default List<byte[]> indexKeys(T record, int featureLevel) {
+        return indexKeys(record);
+    }
+
     /** The record with its derived fields, which may depend on the rest of it and on the header. */
     default T derive(T record) {
         return record;

@@ -140,7 +140,7 @@ public final class Restoration {
     public <T extends Message> void put(RecordRef<T> ref, T record) {
         RecordKind<T> kind = ref.kind();
         overlay.put(Tables.RECORDS, ref.key(), Bytes.of(record));
-        kind.indexKeys(record).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
+        kind.indexKeys(record, counters.featureLevel).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
         counters.add(kind.name(), 1);
         if (kind.meta(record).hasOrigin()) {
             counters.lastModRevision =
@@ -153,8 +153,8 @@ public final class Restoration {
     public <T extends Message> void replace(RecordRef<T> ref, T before, T after) {
         RecordKind<T> kind = ref.kind();
         overlay.put(Tables.RECORDS, ref.key(), Bytes.of(after));
-        kind.indexKeys(before).forEach(key -> overlay.delete(Tables.INDEX, key));
-        kind.indexKeys(after).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
+        kind.indexKeys(before, counters.featureLevel).forEach(key -> overlay.delete(Tables.INDEX, key));
+        kind.indexKeys(after, counters.featureLevel).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
         kind.onChange(context, ref, before, after);
     }
 

@@ -33,10 +33,10 @@ final class StagedChanges {
     <T extends Message> void updateIndexesAndCount(RecordKind<T> kind, @Nullable T before, @Nullable T after) {
         TreeSet<byte[]> stale = new TreeSet<>(Arrays::compareUnsigned);
         if (before != null) {
-            stale.addAll(kind.indexKeys(before));
+            stale.addAll(kind.indexKeys(before, counters.featureLevel));
         }
         if (after != null) {
-            for (byte[] key : kind.indexKeys(after)) {
+            for (byte[] key : kind.indexKeys(after, counters.featureLevel)) {
                 if (!stale.remove(key)) {
                     overlay.put(Tables.INDEX, key, Bytes.NONE);
                 }

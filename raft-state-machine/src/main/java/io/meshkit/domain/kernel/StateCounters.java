@@ -44,6 +44,7 @@ final class StateCounters {
 
     int featureLevel;
     String featureVersion;
+    int firstFeatureLevel;
 
     /** Null unless a backup is being restored. */
     @Nullable
@@ -79,6 +80,7 @@ final class StateCounters {
         quotaRevision = row.getQuotaRevision();
         featureLevel = FeatureLevel.of(row);
         featureVersion = row.getFeatureVersion();
+        firstFeatureLevel = row.getFirstFeatureLevel();
         restore = row.hasRestore() ? row.getRestore() : null;
         epochBase = row.getEpochBase();
         region = row.getRegion();
@@ -107,6 +109,7 @@ final class StateCounters {
         quotaRevision = other.quotaRevision;
         featureLevel = other.featureLevel;
         featureVersion = other.featureVersion;
+        firstFeatureLevel = other.firstFeatureLevel;
         restore = other.restore;
         epochBase = other.epochBase;
         region = other.region;
@@ -200,7 +203,7 @@ final class StateCounters {
                 .setPolicyRevision(policyRevision)
                 .setQuotaRevision(quotaRevision);
         if (featureLevel > FeatureLevel.FIRST) {
-            row.setFeatureLevel(featureLevel).setFeatureVersion(featureVersion);
+            row.setFeatureLevel(featureLevel).setFeatureVersion(featureVersion).setFirstFeatureLevel(firstFeatureLevel);
         }
         if (restore != null) {
             row.setRestore(restore);

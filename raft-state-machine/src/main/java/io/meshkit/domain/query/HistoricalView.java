@@ -3,6 +3,7 @@ package io.meshkit.domain.query;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.RecordKinds;
@@ -77,7 +78,7 @@ public final class HistoricalView {
                 if (bytes > bytesMax) {
                     return new Seen.Gone(gone(state, revision));
                 }
-                undo(past, Bytes.parse(AuditEntry.parser(), row));
+                undo(past, Bytes.parse(AuditEntry.parser(), row), FeatureLevel.of(state));
             }
         }
         StateRows.putRevision(past, state, revision);
@@ -95,27 +96,28 @@ public final class HistoricalView {
                 .build();
     }
 
-    private static void undo(Overlay past, AuditEntry entry) {
+    private static void undo(Overlay past, AuditEntry entry, int featureLevel) {
         past.delete(Tables.JOURNAL, RowKeys.journal(entry.getRevision()));
         for (byte[] key : RowKeys.auditIndex(entry)) {
             past.delete(Tables.INDEX, key);
         }
         List<RecordChange> changes = new ArrayList<>(entry.getChangesList());
         for (RecordChange change : changes.reversed()) {
-            undo(past, RecordKinds.ofName(change.getKind()), change, entry.getRevision());
+            undo(past, RecordKinds.ofName(change.getKind()), change, entry.getRevision(), featureLevel);
         }
     }
 
-    private static <T extends Message> void undo(Overlay past, RecordKind<T> kind, RecordChange change, long revision) {
+    private static <T extends Message> void undo(
+            Overlay past, RecordKind<T> kind, RecordChange change, long revision, int featureLevel) {
         if (change.hasAfter()) {
             T after = record(change.getAfter());
-            kind.indexKeys(after).forEach(key -> past.delete(Tables.INDEX, key));
+            kind.indexKeys(after, featureLevel).forEach(key -> past.delete(Tables.INDEX, key));
             past.delete(Tables.RECORDS, kind.refOf(after).key());
             undoHistory(past, after, revision);
         }
         if (change.hasBefore()) {
             T before = record(change.getBefore());
-            kind.indexKeys(before).forEach(key -> past.put(Tables.INDEX, key, Bytes.NONE));
+            kind.indexKeys(before, featureLevel).forEach(key -> past.put(Tables.INDEX, key, Bytes.NONE));
             past.put(Tables.RECORDS, kind.refOf(before).key(), Bytes.of(before));
             undoHistory(past, before, revision);
         }

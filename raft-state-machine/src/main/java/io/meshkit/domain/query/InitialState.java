@@ -10,8 +10,10 @@ import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RegistryRecord;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.Objects;
+import java.util.TreeSet;
 
 /**
  * The records with which a watch begins, in pieces, sorted by kind and then by key.
@@ -34,40 +36,92 @@ public final class InitialState {
 
     /** @param after empty to begin with the first record */
     public static Piece read(StoreView view, WatchFilter filter, byte[] after) {
-        List<RegistryRecord> records = new ArrayList<>();
-        byte[] last = after;
-        int rows = 0;
-        long bytes = 0;
-        for (RecordKind<?> kind : RecordKinds.ALL) {
-            byte[] begin = {(byte) kind.tag()};
-            byte[] end = {(byte) (kind.tag() + 1)};
-            if (!filter.kinds().contains(kind.name()) || Keys.compare(after, end) >= 0) {
-                continue;
-            }
-            byte[] from = Keys.compare(after, begin) < 0 ? begin : Keys.after(after);
-            try (Cursor cursor = view.scan(Tables.RECORDS, from, end)) {
-                while (cursor.next()) {
-                    if (rows == PIECE_ROWS || bytes >= PIECE_BYTES) {
-                        return new Piece(records, last, true);
-                    }
-                    rows++;
-                    last = cursor.key();
-                    RegistryRecord record = add(kind, filter, cursor.value(), records);
-                    bytes += record == null ? 0 : record.getSerializedSize();
-                }
-            }
-        }
-        return new Piece(records, last, false);
+        Reading reading = new Reading(filter, after);
+        boolean complete = switch (filter.rows(view)) {
+            case WatchRows.Records(byte[] prefix) when prefix.length > 0 -> reading.scan(view, prefix);
+            case WatchRows.Records all ->
+                RecordKinds.ALL.stream()
+                        .filter(kind -> filter.kinds().contains(kind.name()))
+                        .allMatch(kind -> reading.scan(view, new byte[] {(byte) kind.tag()}));
+            case WatchRows.Indexed indexed -> reading.lookUp(view, indexed);
+        };
+        return new Piece(reading.records, reading.last, !complete);
     }
 
-    private static <T extends Message> @Nullable RegistryRecord add(
-            RecordKind<T> kind, WatchFilter filter, byte[] row, List<RegistryRecord> into) {
-        T record = Bytes.parse(kind.parser(), row);
-        RegistryRecord wrapped = kind.wrap(record);
-        if (!filter.matches(kind.name(), kind.refOf(record).name(), wrapped)) {
-            return null;
+    /** One piece. Its methods return false if it became full before they had read all their rows. */
+    private static final class Reading {
+        private final WatchFilter filter;
+        private final byte[] after;
+        private final List<RegistryRecord> records = new ArrayList<>();
+        private byte[] last;
+        private int rows;
+        private long bytes;
+
+        Reading(WatchFilter filter, byte[] after) {
+            this.filter = filter;
+            this.after = after;
+            this.last = after;
         }
-        into.add(wrapped);
-        return wrapped;
+
+        boolean scan(StoreView view, byte[] prefix) {
+            Range range = Range.prefix(Tables.RECORDS, prefix);
+            if (Keys.compare(after, prefix) >= 0 && !range.contains(after)) {
+                return true;
+            }
+            RecordKind<?> kind = kindOf(prefix);
+            try (Cursor cursor = (range.contains(after) ? range.after(after) : range).scan(view)) {
+                while (cursor.next()) {
+                    if (!add(kind, cursor.key(), cursor.value())) {
+                        return false;
+                    }
+                }
+            }
+            return true;
+        }
+
+        boolean lookUp(StoreView view, WatchRows.Indexed indexed) {
+            byte[] tag = {indexed.within()[0]};
+            TreeSet<byte[]> keys = new TreeSet<>(Keys::compare);
+            for (byte[] prefix : indexed.prefixes()) {
+                Range range = Range.prefix(Tables.INDEX, joined(prefix, indexed.within(), 1));
+                try (Cursor cursor = (after.length == 0 ? range : range.after(joined(prefix, after, 1))).scan(view)) {
+                    // One more than fits, so that the piece is known to be full.
+                    for (int i = 0; i <= PIECE_ROWS && cursor.next(); i++) {
+                        keys.add(joined(tag, cursor.key(), prefix.length));
+                    }
+                }
+            }
+            RecordKind<?> kind = kindOf(tag);
+            return keys.stream().allMatch(key -> add(kind, key, Objects.requireNonNull(view.get(Tables.RECORDS, key))));
+        }
+
+        private <T extends Message> boolean add(RecordKind<T> kind, byte[] key, byte[] row) {
+            if (rows == PIECE_ROWS || bytes >= PIECE_BYTES) {
+                return false;
+            }
+            rows++;
+            last = key;
+            T record = Bytes.parse(kind.parser(), row);
+            RegistryRecord wrapped = kind.wrap(record);
+            if (filter.matches(kind.name(), kind.refOf(record).name(), wrapped)) {
+                records.add(wrapped);
+                bytes += wrapped.getSerializedSize();
+            }
+            return true;
+        }
+    }
+
+    private static RecordKind<?> kindOf(byte[] key) {
+        return RecordKinds.ALL.stream()
+                .filter(kind -> kind.tag() == key[0])
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The head, followed by the tail from the offset on. */
+    private static byte[] joined(byte[] head, byte[] tail, int offset) {
+        byte[] key = Arrays.copyOf(head, head.length + tail.length - offset);
+        System.arraycopy(tail, offset, key, head.length, tail.length - offset);
+        return key;
     }
 }

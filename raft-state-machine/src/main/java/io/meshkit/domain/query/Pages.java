@@ -21,6 +21,7 @@ import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.ToIntFunction;
@@ -93,15 +94,24 @@ final class Pages {
 
     /** The revision in the request's cursor; empty for a first page and for an invalid cursor. */
     static OptionalLong revision(StoreView view, Message request) {
+        return cursor(view, request).stream().mapToLong(Opened.Valid::revision).findFirst();
+    }
+
+    /** The key of the previous page's last row; empty for a first page and for an invalid cursor. */
+    static Optional<byte[]> place(StoreView view, Message request) {
+        return cursor(view, request).map(Opened.Valid::place);
+    }
+
+    private static Optional<Opened.Valid> cursor(StoreView view, Message request) {
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("page");
         if (field == null
                 || !(request.getField(field) instanceof PageRequest page)
                 || page.getCursor().isEmpty()) {
-            return OptionalLong.empty();
+            return Optional.empty();
         }
         return Tokens.of(view).open(page.getCursor(), Purpose.CURSOR, listHash(request)) instanceof Opened.Valid valid
-                ? OptionalLong.of(valid.revision())
-                : OptionalLong.empty();
+                ? Optional.of(valid)
+                : Optional.empty();
     }
 
     private static ErrorDetail refusal(Opened opened) {

@@ -4,13 +4,14 @@ import static io.meshkit.domain.records.PeerKind.PEER;
 
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.records.PeerIndexes;
 import io.meshkit.domain.records.PeerKind;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.LabelSelector;
-import io.meshkit.storage.KeyReader;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
@@ -19,6 +20,7 @@ import io.meshkit.v1.ListPeersResponse;
 import io.meshkit.v1.Peer;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Reads peers. */
 public final class PeerQueries {
@@ -57,8 +59,8 @@ public final class PeerQueries {
         }
         return new RecordList<>(
                         PEER,
-                        range(request.getClusterId()),
-                        PeerQueries::ofCluster,
+                        range(view, request),
+                        PeerQueries::ofIndex,
                         Filters.isNone(request, "cluster_id") ? Filters.all() : filter,
                         sorting)
                 .answer(view, request, request.getPage(), ListPeersResponse.newBuilder(), check);
@@ -80,6 +82,24 @@ public final class PeerQueries {
                 && selector.matches(peer.getMeta().getLabelsMap());
     }
 
+    /** The narrowest range for the list. Later pages stay in that of the first, even if the quorum has got more indexes. */
+    private static Range range(StoreView view, ListPeersRequest request) {
+        List<byte[]> prefixes = prefixes(view, request);
+        Stream<byte[]> eligible = Pages.place(view, request)
+                .map(place -> prefixes.stream()
+                        .filter(prefix -> Range.prefix(Tables.INDEX, prefix).contains(place)))
+                .orElseGet(() -> Rows.narrowest(view, prefixes).stream());
+        return eligible.findFirst()
+                .map(prefix -> Range.prefix(Tables.INDEX, prefix))
+                .orElse(Range.kind(RowKeys.PEER));
+    }
+
+    /** See {@link PeerIndexes#prefixes}; the request must be valid. */
+    static List<byte[]> prefixes(StoreView view, ListPeersRequest request) {
+        return PeerIndexes.prefixes(
+                view, request.getClusterId(), request.getRole(), Filters.selector(request.getLabelSelector()));
+    }
+
     /** All peers, or those of a cluster through its index; sorted by id in both cases. */
     static Range range(String clusterId) {
         return clusterId.isEmpty()
@@ -92,14 +112,10 @@ public final class PeerQueries {
         if (clusterId.isEmpty()) {
             return Bytes.parse(Peer.parser(), value);
         }
-        KeyReader reader = new KeyReader(key);
-        reader.tag();
-        return Gets.indexed(view, ofCluster(reader));
+        return Gets.indexed(view, ofIndex(key));
     }
 
-    /** The peer to which a row of the cluster index refers. */
-    private static RecordRef<Peer> ofCluster(KeyReader key) {
-        key.text();
-        return PEER.ref(key.text());
+    private static RecordRef<Peer> ofIndex(byte[] key) {
+        return PEER.ref(PeerIndexes.idOf(key));
     }
 }

@@ -9,7 +9,6 @@ import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
-import io.meshkit.storage.KeyReader;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.PageRequest;
 import java.util.function.Function;
@@ -21,13 +20,13 @@ import org.jspecify.annotations.Nullable;
  * content.
  *
  * @param range  of records, or of index rows that refer to them
- * @param named  finds the record of an index row from its key after the tag; not used for a range of records
+ * @param named  finds the record of an index row from its key; not used for a range of records
  * @param filter {@link Filters#all} if the range already selects exactly the records
  */
 record RecordList<T extends Message>(
         RecordKind<T> kind,
         Range range,
-        Function<KeyReader, RecordRef<T>> named,
+        Function<byte[], RecordRef<T>> named,
         Predicate<? super T> filter,
         Sorting<T> sorting) {
     /** All records of the kind that match, sorted by key. */
@@ -72,7 +71,7 @@ record RecordList<T extends Message>(
     }
 
     /** A range of records needs no lookup, so this is never called. */
-    static <T extends Message> RecordRef<T> ofNoIndex(KeyReader key) {
+    static <T extends Message> RecordRef<T> ofNoIndex(byte[] key) {
         throw new IllegalStateException("records lead to nothing");
     }
 
@@ -80,9 +79,7 @@ record RecordList<T extends Message>(
         byte[] recordKey = key;
         byte[] row = value;
         if (range.table() != Tables.RECORDS) {
-            KeyReader reader = new KeyReader(key);
-            reader.tag();
-            RecordRef<T> ref = named.apply(reader);
+            RecordRef<T> ref = named.apply(key);
             recordKey = ref.key();
             row = Gets.indexedRow(view, ref);
         }

@@ -108,7 +108,9 @@ public final class ShardQueries {
     }
 
     /** The shard to which a row of the owner or holder index refers. */
-    private static RecordRef<Shard> byNode(KeyReader key) {
+    private static RecordRef<Shard> byNode(byte[] row) {
+        KeyReader key = new KeyReader(row);
+        key.tag();
         key.text();
         return SHARD.ref(key.text(), key.text());
     }

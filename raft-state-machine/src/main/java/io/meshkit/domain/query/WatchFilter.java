@@ -10,6 +10,7 @@ import io.meshkit.domain.rows.Tokens;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.LabelSelector;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ListClustersRequest;
 import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.ListLeadershipsRequest;
@@ -31,6 +32,7 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -41,6 +43,7 @@ import java.util.function.Predicate;
 public final class WatchFilter {
     private final List<String> kinds;
     private final List<String> topics;
+    private final Function<StoreView, WatchRows> rows;
     private final NamePredicate named;
     private final Predicate<RegistryRecord> record;
     private final byte[] hash;
@@ -59,11 +62,13 @@ public final class WatchFilter {
     private WatchFilter(
             List<String> kinds,
             List<String> topics,
+            Function<StoreView, WatchRows> rows,
             NamePredicate named,
             Predicate<RegistryRecord> record,
             byte[] hash) {
         this.kinds = kinds;
         this.topics = topics;
+        this.rows = rows;
         this.named = named;
         this.record = record;
         this.hash = hash;
@@ -81,8 +86,12 @@ public final class WatchFilter {
             case WatchRequest all -> all.hasReplicated() ? ofReplicated(all, hash, check) : ofAll(all, hash, check);
             case WatchPeersRequest peers -> {
                 check.optionalId("id", peers.getId());
-                var matches = PeerQueries.filter(listOf(peers), check);
-                yield ofOne("peer", peers.getId(), any -> matches.test(any.getPeer()), hash);
+                ListPeersRequest list = listOf(peers);
+                var matches = PeerQueries.filter(list, check);
+                Predicate<RegistryRecord> record = any -> matches.test(any.getPeer());
+                yield peers.getId().isEmpty()
+                        ? ofGroup("peer", WatchTopics.ofPeers(list), WatchRows.peers(list), record, hash)
+                        : ofOne("peer", peers.getId(), record, hash);
             }
             case WatchClustersRequest clusters -> {
                 check.optionalId("id", clusters.getId());
@@ -99,15 +108,16 @@ public final class WatchFilter {
                                 "name the namespace too");
                 String name = shards.getShardId().isEmpty() ? "" : shards.getNamespace() + "/" + shards.getShardId();
                 var matches = shardFilter(shards, check);
-                String namespace = shards.getNamespace();
-                yield name.isEmpty() && !namespace.isEmpty()
-                        ? new WatchFilter(
-                                List.of("shard"),
-                                List.of(WatchTopics.within(namespace)),
-                                exactly(name),
-                                any -> matches.test(any.getShard()),
+                Predicate<RegistryRecord> record = any -> matches.test(any.getShard());
+                String node = shards.getOwnerNodeId();
+                yield name.isEmpty()
+                        ? ofGroup(
+                                "shard",
+                                WatchTopics.ofShards(shards.getNamespace(), node),
+                                WatchRows.shards(shards.getNamespace(), node, shards.getIncludeAwaitingClaim()),
+                                record,
                                 hash)
-                        : ofOne("shard", name, any -> matches.test(any.getShard()), hash);
+                        : ofOne("shard", name, record, hash);
             }
             case WatchConfigRequest config -> {
                 check.optionalId("name", config.getName());
@@ -156,7 +166,7 @@ public final class WatchFilter {
                 .filter(ReplicatedScope::canCover)
                 .map(RecordKind::name)
                 .toList();
-        return new WatchFilter(kinds, kinds, new Replicated(request.getReplicated()), any -> true, hash);
+        return new WatchFilter(kinds, kinds, WatchRows.ALL, new Replicated(request.getReplicated()), any -> true, hash);
     }
 
     /** Whether it is another region's, which needs the origins of changes. */
@@ -187,6 +197,9 @@ public final class WatchFilter {
         return new WatchFilter(
                 List.copyOf(kinds),
                 topics(kinds, namespace, request.getName()),
+                namespace.isEmpty()
+                        ? WatchRows.named(kinds.getFirst(), request.getName())
+                        : WatchRows.shards(namespace, "", false),
                 (kind, name, any) -> Filters.equal(request.getName(), name)
                         && Filters.within(search, name)
                         && (namespace.isEmpty()
@@ -209,7 +222,17 @@ public final class WatchFilter {
     /** @param name of a single record; empty for all records of the kind */
     private static WatchFilter ofOne(String kind, String name, Predicate<RegistryRecord> record, byte[] hash) {
         List<String> kinds = List.of(kind);
-        return new WatchFilter(kinds, topics(kinds, "", name), exactly(name), record, hash);
+        return new WatchFilter(
+                kinds, topics(kinds, "", name), WatchRows.named(kind, name), exactly(name), record, hash);
+    }
+
+    private static WatchFilter ofGroup(
+            String kind,
+            String topic,
+            Function<StoreView, WatchRows> rows,
+            Predicate<RegistryRecord> record,
+            byte[] hash) {
+        return new WatchFilter(List.of(kind), List.of(topic), rows, exactly(""), record, hash);
     }
 
     private static NamePredicate exactly(String asked) {
@@ -259,6 +282,10 @@ public final class WatchFilter {
     /** The kinds that can match; never empty. */
     public List<String> kinds() {
         return kinds;
+    }
+
+    WatchRows rows(StoreView view) {
+        return rows.apply(view);
     }
 
     /** A change that shares none of these topics ({@link WatchTopics#of}) does not match. */

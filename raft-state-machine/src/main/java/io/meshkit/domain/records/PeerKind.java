@@ -2,6 +2,7 @@ package io.meshkit.domain.records;
 
 import com.google.protobuf.Parser;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.RowKeys;
@@ -15,7 +16,7 @@ import io.meshkit.v1.RegistryRecord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Peers, found by id and by cluster. */
+/** Peers, found by id, by cluster and through {@link PeerIndexes}. */
 public final class PeerKind implements RecordKind<Peer> {
     public static final PeerKind PEER = new PeerKind();
 
@@ -41,6 +42,16 @@ public final class PeerKind implements RecordKind<Peer> {
                 .text(peer.getClusterId())
                 .text(peer.getId())
                 .toBytes());
+    }
+
+    @Override
+    public List<byte[]> indexKeys(Peer peer, int featureLevel) {
+        if (featureLevel < FeatureLevel.PEER_INDEXES) {
+            return indexKeys(peer);
+        }
+        List<byte[]> keys = PeerIndexes.keys(peer);
+        keys.addAll(indexKeys(peer));
+        return keys;
     }
 
     /** Updates the peer's lease with its record: starts a new one and ends the previous one. */

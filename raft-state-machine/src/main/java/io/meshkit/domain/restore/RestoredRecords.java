@@ -59,7 +59,14 @@ final class RestoredRecords {
     private record Removed(RecordKind<?> kind, boolean comeBack, List<Integer> indexes) {}
 
     private static final List<Removed> REMOVED = List.of(
-            new Removed(PeerKind.PEER, true, List.of(RowKeys.PEERS_BY_CLUSTER)),
+            new Removed(
+                    PeerKind.PEER,
+                    true,
+                    List.of(
+                            RowKeys.PEERS_BY_CLUSTER,
+                            RowKeys.PEERS_BY_ROLE,
+                            RowKeys.PEERS_BY_LABEL,
+                            RowKeys.PEERS_BY_DEPARTURE)),
             new Removed(ClusterKind.CLUSTER, true, List.of(RowKeys.CLUSTERS_BY_DEPENDENCY, RowKeys.CLUSTERS_BY_STATE)),
             new Removed(
                     ShardKind.SHARD,

@@ -57,6 +57,13 @@ public final class RowKeys {
 
     public static final int AUDIT_BY_SEQUENCE = 8;
 
+    /** Role, peer. */
+    public static final int PEERS_BY_ROLE = 9;
+    /** Label key, label value, peer. */
+    public static final int PEERS_BY_LABEL = 10;
+    /** Time of the last change, peer that has left. */
+    public static final int PEERS_BY_DEPARTURE = 11;
+
     /** Subject's kind, subject, binding. */
     public static final int BINDINGS_BY_SUBJECT = 20;
     /** Role, binding. */

@@ -7,6 +7,7 @@ import io.meshkit.storage.StoreView;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /** Counts index rows and reads the names in them, without reading more rows than necessary. */
 public final class Rows {
@@ -17,9 +18,25 @@ public final class Rows {
 
     /** The number of index rows with this prefix, counted up to {@link #COUNT_MAX}. */
     public static int count(StoreView view, byte[] prefix) {
+        return count(view, prefix, COUNT_MAX);
+    }
+
+    /** A prefix with nearly the fewest index rows, or the first if all have very many. The cost grows with its rows. */
+    public static Optional<byte[]> narrowest(StoreView view, List<byte[]> prefixes) {
+        for (int max = 32; prefixes.size() > 1 && max <= 32_768; max *= 4) {
+            for (byte[] prefix : prefixes) {
+                if (count(view, prefix, max) < max) {
+                    return Optional.of(prefix);
+                }
+            }
+        }
+        return prefixes.stream().findFirst();
+    }
+
+    private static int count(StoreView view, byte[] prefix, int max) {
         int rows = 0;
         try (Cursor cursor = view.scan(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
-            while (rows < COUNT_MAX && cursor.next()) {
+            while (rows < max && cursor.next()) {
                 rows++;
             }
         }

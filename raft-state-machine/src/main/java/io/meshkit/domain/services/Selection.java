@@ -1,14 +1,17 @@
 package io.meshkit.domain.services;
 
 import io.meshkit.api.PeerFitness;
+import io.meshkit.domain.records.PeerIndexes;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.LabelSelector;
+import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.Service;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Which peers belong to a service. Immutable. */
@@ -47,6 +50,11 @@ public final class Selection {
 
     public Service service() {
         return service;
+    }
+
+    /** The prefix of index rows that lead to all peers of the service; empty if there is no such index. */
+    Optional<byte[]> index(StoreView view) {
+        return PeerIndexes.narrowest(view, "", role, selector);
     }
 
     /** Null: the peer does not belong to the service. */

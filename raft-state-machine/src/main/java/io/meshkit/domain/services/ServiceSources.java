@@ -8,15 +8,18 @@ import io.meshkit.domain.records.ClusterKind;
 import io.meshkit.domain.records.PeerKind;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Cluster;
+import io.meshkit.v1.Peer;
 import io.meshkit.v1.Service;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -27,15 +30,20 @@ import org.jspecify.annotations.Nullable;
 public final class ServiceSources {
     private ServiceSources() {}
 
-    /** Reads all peers. Null: there is no such record and no such role. */
+    /** Null: there is no such record and no such role. */
     public static @Nullable Resolution resolve(StoreView view, String name) {
         Service record = SERVICE.get(view, SERVICE.ref(name));
         Selection selection = record == null ? Selection.ofRole(name) : new Selection(record);
         List<Instance> instances = new ArrayList<>();
-        forEach(
-                view,
-                PeerKind.PEER,
-                peer -> Optional.ofNullable(selection.instance(peer)).ifPresent(instances::add));
+        Consumer<Peer> add =
+                peer -> Optional.ofNullable(selection.instance(peer)).ifPresent(instances::add);
+        selection
+                .index(view)
+                .ifPresentOrElse(
+                        prefix -> Rows.names(view, prefix)
+                                .forEach(id -> add.accept(
+                                        Objects.requireNonNull(PeerKind.PEER.get(view, PeerKind.PEER.ref(id))))),
+                        () -> forEach(view, PeerKind.PEER, add));
         return record == null && instances.isEmpty()
                 ? null
                 : new Resolution(

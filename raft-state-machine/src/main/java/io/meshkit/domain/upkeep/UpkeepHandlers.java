@@ -5,6 +5,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.policies.ExpiredApprovals;
+import io.meshkit.domain.records.PeerIndexes;
 import io.meshkit.domain.rows.Tokens;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.CompactJournalRequest;
@@ -12,6 +13,7 @@ import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
+import io.meshkit.v1.RemoveLeftPeersRequest;
 import io.meshkit.v1.UpkeepResponse;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -30,6 +32,7 @@ public final class UpkeepHandlers {
                         ForgetExpiredRequest.getDefaultInstance(),
                         (request, check) -> {},
                         (context, request) -> ExpiredApprovals.sweep(context)),
+                new Upkeep<>(RemoveLeftPeersRequest.getDefaultInstance(), LeftPeers::check, LeftPeers::remove),
                 new Upkeep<>(
                         NoteReloadRequest.getDefaultInstance(),
                         (request, check) -> {},
@@ -88,6 +91,7 @@ public final class UpkeepHandlers {
 
     private static void raise(CommandContext context, RaiseFeatureLevelRequest request) {
         if (request.getLevel() > context.featureLevel()) {
+            PeerIndexes.backfill(context.view(), context.featureLevel(), request.getLevel(), context::putIndexRow);
             context.raiseFeatureLevel(request.getLevel(), request.getVersion());
         }
     }

@@ -1,6 +1,6 @@
 /**
  * The maintenance commands that the leader itself proposes; clients cannot send them. Only raising the feature level
- * and removing expired approvals create revisions.
+ * and removing records create revisions.
  */
 @NullMarked
 package io.meshkit.domain.upkeep;

@@ -3,6 +3,8 @@ package io.meshkit.domain.validation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
@@ -62,6 +64,17 @@ public final class LabelSelector {
             }
         }
         return true;
+    }
+
+    /** Labels that every matching record has. */
+    public SortedMap<String, String> required() {
+        SortedMap<String, String> labels = new TreeMap<>();
+        for (Term term : terms) {
+            if (term.holds() && term.anyOf().size() == 1) {
+                labels.put(term.key(), term.anyOf().first());
+            }
+        }
+        return labels;
     }
 
     private static Term term(String field, String text, Check check) {

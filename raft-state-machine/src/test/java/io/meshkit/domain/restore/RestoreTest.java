@@ -381,7 +381,7 @@ class RestoreTest {
         List<RegistryRecord> records = new ArrayList<>();
         each(registry, kind, records);
         records.forEach(record -> {
-            keys.addAll(kind.indexKeys((T) RecordKinds.unwrap(record)));
+            keys.addAll(kind.indexKeys((T) RecordKinds.unwrap(record), StateMeta.featureLevel(registry.store)));
             counts.merge(kind.name(), 1L, Long::sum);
         });
     }

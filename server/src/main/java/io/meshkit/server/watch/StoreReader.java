@@ -34,7 +34,7 @@ final class StoreReader {
     void serve(Watcher watcher, Feed feed) {
         while (watcher.isReady() && watcher.isStateMissing()) {
             try (StoreSnapshot snapshot = replica.snapshot()) {
-                state(watcher, snapshot);
+                state(watcher, snapshot, feed);
             }
         }
         if (watcher.isReady() && !watcher.isStateMissing() && behind(watcher, feed)) {
@@ -51,8 +51,14 @@ final class StoreReader {
         return watcher.next() <= feed.newest() && feed.get(watcher.next()) == null;
     }
 
-    private void state(Watcher watcher, StoreView snapshot) {
-        switch (HistoricalView.at(snapshot, watcher.stateRevision())) {
+    private void state(Watcher watcher, StoreView snapshot, Feed feed) {
+        long newest = StateMeta.revision(snapshot);
+        // When a fleet starts, undoing everybody else's changes would cost more than reading the state.
+        boolean unchanged = watcher.stateRevision() <= newest
+                && newest <= feed.newest()
+                && feed.isQuietFrom(
+                        watcher.stateRevision() + 1, watcher.filter().topics());
+        switch (HistoricalView.at(snapshot, unchanged ? newest : watcher.stateRevision())) {
             case HistoricalView.Seen.View(StoreView view) -> {
                 InitialState.Piece piece = InitialState.read(view, watcher.filter(), watcher.statePlace());
                 WatchResponse response = WatchResponse.newBuilder()

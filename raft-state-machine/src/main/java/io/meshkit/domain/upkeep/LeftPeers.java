@@ -1,0 +1,82 @@
+package io.meshkit.domain.upkeep;
+
+import static io.meshkit.domain.records.PeerKind.PEER;
+
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.FencingFloor;
+import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.peers.PeerDuties;
+import io.meshkit.domain.records.PeerIndexes;
+import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.KeyReader;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.RegionRow;
+import io.meshkit.v1.RemoveLeftPeersRequest;
+import io.meshkit.v1.StateRow;
+import java.util.Optional;
+
+/** Finds and removes peers that left long ago, so that a fleet whose ids change does not fill the registry. */
+public final class LeftPeers {
+    private static final int PER_COMMAND_MAX = 16;
+
+    private LeftPeers() {}
+
+    /** Whether the quorum was created by a version that removes such peers. An upgraded one has to opt in. */
+    public static boolean areRemovedByDefault(StoreView view) {
+        return StateRows.read(view).getFirstFeatureLevel() >= FeatureLevel.PEER_INDEXES;
+    }
+
+    /**
+     * The command that removes some of the peers that left before that time, if there are any. After a restore, a
+     * recovery or a forced promotion, all peers count as having left only then: they may be about to return.
+     */
+    public static Optional<RemoveLeftPeersRequest> next(StoreView view, long leftBeforeMs) {
+        StateRow state = StateRows.read(view);
+        if (leftBeforeMs <= FencingFloor.raisedAtMs(state) || state.hasRestore()) {
+            return Optional.empty();
+        }
+        RemoveLeftPeersRequest.Builder request =
+                RemoveLeftPeersRequest.newBuilder().setLeftBeforeMs(leftBeforeMs);
+        byte[] from = PeerIndexes.departedAt(0).toBytes();
+        try (Cursor cursor = view.scan(
+                Tables.INDEX, from, PeerIndexes.departedAt(leftBeforeMs).toBytes())) {
+            while (request.getIdsCount() < PER_COMMAND_MAX && cursor.next()) {
+                KeyReader key = new KeyReader(cursor.key());
+                key.tag();
+                key.number();
+                String id = key.text();
+                if (isRemovable(view, state.getRegion(), id)) {
+                    request.addIds(id);
+                }
+            }
+        }
+        return request.getIdsCount() == 0 ? Optional.empty() : Optional.of(request.build());
+    }
+
+    static void check(RemoveLeftPeersRequest request, Check check) {
+        check.atMost(PER_COMMAND_MAX, request.getIdsCount(), "ids", "elements");
+        request.getIdsList().forEach(id -> check.id("ids", id));
+    }
+
+    static void remove(CommandContext context, RemoveLeftPeersRequest request) {
+        for (String id : request.getIdsList()) {
+            Peer peer = PEER.get(context.view(), PEER.ref(id));
+            if (peer != null
+                    && PeerIndexes.hasDeparted(peer)
+                    && Times.unixMs(peer.getMeta().getUpdatedAt()) < request.getLeftBeforeMs()
+                    && isRemovable(context.view(), context.region().row(), id)) {
+                context.asRegistry(() -> context.remove(PEER.ref(id), peer));
+            }
+        }
+    }
+
+    private static boolean isRemovable(StoreView view, RegionRow region, String id) {
+        return RegionStates.changesPeer(region, id) && PeerDuties.remaining(view, id) == null;
+    }
+}

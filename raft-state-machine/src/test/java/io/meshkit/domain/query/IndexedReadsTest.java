@@ -1,0 +1,195 @@
+package io.meshkit.domain.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.Make;
+import io.meshkit.domain.Registry;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.records.PeerKind;
+import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListPeersResponse;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RecordMeta;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.ResolveServiceRequest;
+import io.meshkit.v1.ResolveServiceResponse;
+import io.meshkit.v1.ServiceEndpoint;
+import io.meshkit.v1.WatchEventType;
+import io.meshkit.v1.WatchPeersRequest;
+import io.meshkit.v1.WatchShardsRequest;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Reads with a filter find what matches, and do not read the other records. */
+class IndexedReadsTest {
+    private final Registry registry = new Registry();
+
+    @AfterEach
+    void close() {
+        registry.close();
+    }
+
+    /** Forty peers in one tier, of which each ten have the same role and app. */
+    private void registerPeers() {
+        IntStream.range(10, 50).forEach(i -> registry.mutate(Make.register(peer(i, "s" + i / 10))));
+    }
+
+    private static Peer peer(int number, String service) {
+        return Peer.newBuilder()
+                .setId("p" + number)
+                .setRole(service)
+                .setMeta(RecordMeta.newBuilder().putLabels("a-tier", "web").putLabels("app", service))
+                .build();
+    }
+
+    private static List<String> ids(int from, int to) {
+        return IntStream.range(from, to).mapToObj(i -> "p" + i).toList();
+    }
+
+    /** A read that parses the record fails from now on. */
+    private void damage(byte[] key) {
+        WriteBatch batch = new WriteBatch();
+        batch.put(Tables.RECORDS, key, new byte[] {-1});
+        registry.store.write(batch);
+    }
+
+    private ListPeersResponse list(ListPeersRequest.Builder request) {
+        return registry.query(request.build(), ListPeersResponse.class);
+    }
+
+    private List<String> listed(ListPeersRequest.Builder request) {
+        return list(request).getPeersList().stream().map(Peer::getId).toList();
+    }
+
+    private List<String> watched(Message request) {
+        WatchFilter filter = WatchFilter.of(request, new Check());
+        List<RegistryRecord> records = new ArrayList<>();
+        InitialState.Piece piece = new InitialState.Piece(List.of(), new byte[0], true);
+        while (piece.more()) {
+            piece = InitialState.read(registry.store, filter, piece.lastKey());
+            records.addAll(piece.records());
+        }
+        return records.stream()
+                .map(record -> record.hasPeer()
+                        ? record.getPeer().getId()
+                        : record.getShard().getShardId())
+                .toList();
+    }
+
+    private void assertReadsOnlyServiceTwo() {
+        damage(PeerKind.PEER.ref("p15").key());
+        damage(PeerKind.PEER.ref("p45").key());
+        List<String> two = ids(20, 30);
+        assertThat(listed(ListPeersRequest.newBuilder().setRole("s2"))).isEqualTo(two);
+        assertThat(listed(ListPeersRequest.newBuilder().setLabelSelector("a-tier=web,app in (s2)")))
+                .isEqualTo(two);
+        assertThat(watched(WatchPeersRequest.newBuilder().setRole("s2").build()))
+                .isEqualTo(two);
+        assertThat(watched(WatchPeersRequest.newBuilder()
+                        .setLabelSelector("a-tier=web,app=s2")
+                        .build()))
+                .isEqualTo(two);
+        assertThat(watched(WatchPeersRequest.newBuilder().setId("p21").build())).containsExactly("p21");
+        assertThat(registry.query(
+                                ResolveServiceRequest.newBuilder().setName("s2").build(), ResolveServiceResponse.class)
+                        .getEndpointsList())
+                .extracting(ServiceEndpoint::getPeerId)
+                .isEqualTo(two);
+    }
+
+    @Test
+    void newQuorum_readsOnlyThePeersThatMatch() {
+        registry.atNewestLevel();
+        registerPeers();
+        assertReadsOnlyServiceTwo();
+    }
+
+    @Test
+    void upgradedQuorum_indexesItsPeers() {
+        registerPeers();
+        assertThat(listed(ListPeersRequest.newBuilder().setRole("s2"))).isEqualTo(ids(20, 30));
+        registry.atNewestLevel();
+        assertReadsOnlyServiceTwo();
+    }
+
+    @Test
+    void storeThatIsRaisedOffline_indexesItsPeers() {
+        registerPeers();
+        registry.store.write(StateMeta.atNewestLevel(registry.store, "9.9"));
+        assertReadsOnlyServiceTwo();
+    }
+
+    @Test
+    void laterPages_showTheFirstPagesRevision_acrossAnUpgradeAndChanges() {
+        registerPeers();
+        ListPeersRequest.Builder request = ListPeersRequest.newBuilder().setRole("s2");
+        String before =
+                list(request.setPage(PageRequest.newBuilder().setSize(4))).getNextCursor();
+        registry.atNewestLevel();
+        String after = list(request).getNextCursor();
+        registry.mutate(Make.updatePeer(peer(25, "s3"), "role", "meta.labels"));
+        registry.mutate(Make.updatePeer(peer(35, "s2"), "role", "meta.labels"));
+
+        for (String cursor : List.of(before, after)) {
+            assertThat(listed(request.setPage(PageRequest.newBuilder().setCursor(cursor))))
+                    .isEqualTo(ids(24, 30));
+        }
+        assertThat(listed(request.clearPage())).hasSize(10).contains("p35").doesNotContain("p25");
+    }
+
+    @Test
+    void watchOfAnOwner_readsOnlyItsShards_inPieces() {
+        registry.atNewestLevel();
+        registry.mutate(Make.register("a"));
+        registry.mutate(Make.register("b"));
+        // Long ids fill more than one piece.
+        List<String> ids =
+                IntStream.range(1_000, 2_500).mapToObj(i -> i + "x".repeat(120)).toList();
+        ids.forEach(id -> registry.mutate(Make.shard("orders", id, "a")));
+        registry.mutate(Make.shard("orders", "other-owner", "b"));
+        registry.mutate(Make.shard("payments", "other-namespace", "a"));
+        damage(ShardKind.SHARD.ref("orders", "other-owner").key());
+        damage(ShardKind.SHARD.ref("payments", "other-namespace").key());
+        WatchShardsRequest request = WatchShardsRequest.newBuilder()
+                .setNamespace("orders")
+                .setOwnerNodeId("a")
+                .setIncludeAwaitingClaim(true)
+                .build();
+
+        assertThat(InitialState.read(registry.store, WatchFilter.of(request, new Check()), new byte[0])
+                        .more())
+                .isTrue();
+        assertThat(watched(request)).isEqualTo(ids);
+    }
+
+    @Test
+    void change_isOfferedOnlyToWatchesOfItsFormerOrNewGroup() {
+        registry.atNewestLevel();
+        registerPeers();
+        registry.mutate(Make.updatePeer(peer(25, "s3"), "role", "meta.labels"));
+        RecordChange change = registry.journal.getLast().getChanges(0);
+
+        for (String service : List.of("s1", "s2", "s3")) {
+            for (WatchPeersRequest.Builder request : List.of(
+                    WatchPeersRequest.newBuilder().setRole(service),
+                    WatchPeersRequest.newBuilder().setLabelSelector("app=" + service))) {
+                WatchFilter filter = WatchFilter.of(request.build(), new Check());
+                assertThat(filter.mayConcern(new HashSet<>(WatchTopics.of(change))))
+                        .as("%s", request)
+                        .isEqualTo(filter.eventOf(change) != WatchEventType.WATCH_EVENT_TYPE_UNSPECIFIED)
+                        .isEqualTo(!service.equals("s1"));
+            }
+        }
+    }
+}
