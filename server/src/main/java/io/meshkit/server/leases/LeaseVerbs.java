@@ -37,6 +37,7 @@ public final class LeaseVerbs {
     private final LeaseCalls calls;
     private final LeaderRetry retry;
     private final LeaseRights rights;
+    private final KeepAliveBatches batches;
 
     public LeaseVerbs(NodeId self, LeaseAnswers answers, LeaseCalls calls, LeaderRetry retry, LeaseRights rights) {
         this.self = self;
@@ -44,6 +45,9 @@ public final class LeaseVerbs {
         this.calls = calls;
         this.retry = retry;
         this.rights = rights;
+        this.batches = new KeepAliveBatches((leader, request, ms) -> leader.equals(self)
+                ? CompletableFuture.completedFuture(answers.keepAlive(request, Deadline.inMs(ms)))
+                : calls.keepAlive(leader, request, ms));
     }
 
     /** The handlers, by the full name of the request message. */
@@ -67,10 +71,10 @@ public final class LeaseVerbs {
     private Message keepAlive(KeepAliveRequest request, Principal principal, Deadline deadline) {
         checkIds(request.getIdsList());
         rights.require(principal, KEEP_ALIVE, request.getIdsList(), deadline);
-        return atLeader(
+        return retry.run(
                 deadline,
-                () -> answers.keepAlive(request, deadline),
-                (leader, ms) -> calls.keepAlive(leader, request, ms));
+                attempt -> attempt.await(
+                        batches.keepAlive(attempt.leader(), request, Math.max(1, deadline.remainingMs()))));
     }
 
     private Message list(ListLeasesRequest request, Principal principal, Deadline deadline) {
