@@ -13,6 +13,7 @@ import io.meshkit.server.config.ServerConfig;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Locale;
 import org.slf4j.LoggerFactory;
 
@@ -35,8 +36,10 @@ public final class Logging {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        root.addAppender(console(context, config));
-        root.addAppender(file(context, config));
+        RepeatedLines lines = new RepeatedLines(List.of(console(context, config), file(context, config)));
+        lines.setContext(context);
+        lines.start();
+        root.addAppender(lines);
         JulBridge.install();
         level(config.level());
     }

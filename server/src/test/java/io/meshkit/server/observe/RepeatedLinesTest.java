@@ -1,0 +1,79 @@
+package io.meshkit.server.observe;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class RepeatedLinesTest {
+    private final ListAppender<ILoggingEvent> written = new ListAppender<>();
+    private final List<Runnable> timers = new ArrayList<>();
+    private final RepeatedLines lines = new RepeatedLines(List.of(written), timers::add);
+
+    @BeforeEach
+    void start() {
+        written.start();
+        lines.start();
+    }
+
+    private void log(Level level, String message, int times) {
+        for (int i = 1; i <= times; i++) {
+            LoggingEvent event = new LoggingEvent();
+            event.setInstant(Instant.EPOCH);
+            event.setLoggerName("test");
+            event.setLevel(level);
+            event.setMessage(message + " " + i);
+            lines.doAppend(event);
+        }
+    }
+
+    /** Ends the minute, and returns what was written in it. */
+    private List<String> minute() {
+        List<Runnable> due = List.copyOf(timers);
+        timers.clear();
+        due.forEach(Runnable::run);
+        List<String> messages =
+                written.list.stream().map(ILoggingEvent::getFormattedMessage).toList();
+        written.list.clear();
+        return messages;
+    }
+
+    @Test
+    void flood_becomesOneLineAMinute_untilItEnds() {
+        log(Level.WARN, "cannot resolve, attempt", 600);
+        log(Level.WARN, "the disk is full", 1);
+        assertThat(minute())
+                .hasSize(RepeatedLines.BURST + 2)
+                .endsWith(
+                        "the disk is full 1",
+                        "590 similar lines were left out within a minute; the last was: cannot resolve, attempt 600");
+
+        log(Level.WARN, "cannot resolve, attempt", 600);
+        assertThat(minute()).singleElement().asString().startsWith("600 similar lines");
+        assertThat(minute()).isEmpty();
+
+        log(Level.WARN, "cannot resolve, attempt", 1);
+        assertThat(minute()).containsExactly("cannot resolve, attempt 1");
+        assertThat(timers).isEmpty();
+    }
+
+    @Test
+    void linesBelowWarnings_areAllWritten() {
+        log(Level.DEBUG, "request", 100);
+        assertThat(minute()).hasSize(100);
+    }
+
+    @Test
+    void stop_writesTheOpenSummaries() {
+        log(Level.ERROR, "failed", RepeatedLines.BURST + 3);
+        lines.stop();
+        assertThat(written.list.getLast().getFormattedMessage()).startsWith("3 similar lines");
+    }
+}
