@@ -13,6 +13,7 @@ public final class TransportLimits {
     private final int uriBytesMax;
     private final int streamsPerConnectionMax;
     private final int connectionsMax;
+    private final int socketsMax;
     private final int requestsInFlightMax;
     private final int sessionCallsMax;
     private final int sessionFrameCallsMax;
@@ -35,6 +36,7 @@ public final class TransportLimits {
         this.uriBytesMax = builder.uriBytesMax;
         this.streamsPerConnectionMax = builder.streamsPerConnectionMax;
         this.connectionsMax = builder.connectionsMax;
+        this.socketsMax = builder.socketsMax;
         this.requestsInFlightMax = builder.requestsInFlightMax;
         this.sessionCallsMax = builder.sessionCallsMax;
         this.sessionFrameCallsMax = builder.sessionFrameCallsMax;
@@ -89,6 +91,11 @@ public final class TransportLimits {
     /** Connections per listener. Over it: closed on arrival. */
     public int connectionsMax() {
         return connectionsMax;
+    }
+
+    /** TCP connections of all listeners together, each of which takes a file descriptor. Over it: closed on arrival. */
+    public int socketsMax() {
+        return socketsMax;
     }
 
     /** REST requests being answered at once, and calls on sessions. Over it: 429 OVERLOADED. */
@@ -172,6 +179,7 @@ public final class TransportLimits {
         private int uriBytesMax = 8 << 10;
         private int streamsPerConnectionMax = 256;
         private int connectionsMax = 10_000;
+        private int socketsMax = Integer.MAX_VALUE;
         private int requestsInFlightMax = 8_192;
         private int sessionCallsMax = 1_024;
         private int sessionFrameCallsMax = 256;
@@ -228,6 +236,13 @@ public final class TransportLimits {
         public Builder connectionsMax(int value) {
             range("connectionsMax", value, 1, 1 << 20);
             this.connectionsMax = value;
+            return this;
+        }
+
+        /** No limit by default; at least 1. See {@link TransportLimits#socketsMax()}. */
+        public Builder socketsMax(int value) {
+            range("socketsMax", value, 1, Integer.MAX_VALUE);
+            this.socketsMax = value;
             return this;
         }
 

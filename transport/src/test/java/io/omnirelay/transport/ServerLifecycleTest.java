@@ -146,6 +146,18 @@ class ServerLifecycleTest {
     }
 
     @Test
+    void sockets_areCountedOverAllListeners() throws Exception {
+        try (LibraryFixture library = new LibraryFixture(
+                        TransportLimits.builder().socketsMax(1).build());
+                SSLSocket https = RawHttp.connect(library.server.httpsPort());
+                Socket grpc = new Socket("127.0.0.1", library.server.grpcPort())) {
+            assertThat(grpc.getInputStream().read()).isEqualTo(-1);
+            assertThat(library.connections).anyMatch(event -> event.contains("open files"));
+            assertThat(https.isConnected()).isTrue();
+        }
+    }
+
+    @Test
     void certificate_ofAnotherAuthority_isRefused() throws Exception {
         try (LibraryFixture library = new LibraryFixture();
                 HttpClient stranger = HttpClient.newBuilder()

@@ -95,7 +95,7 @@ public final class GrpcListener {
                 .map(method -> method.getMethodDescriptor().getFullMethodName())
                 .collect(Collectors.toUnmodifiableSet());
         TransportMarks marks = new TransportMarks(events);
-        ConnectionLimit connections = new ConnectionLimit(limits.connectionsMax(), events);
+        ConnectionLimit connections = new ConnectionLimit(limits, loops, events);
         HandshakeWatch handshakes = new HandshakeWatch(events);
         Set<Channel> open = ConcurrentHashMap.newKeySet();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))

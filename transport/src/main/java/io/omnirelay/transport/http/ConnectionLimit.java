@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
+import io.omnirelay.transport.TransportLimits;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /** Closes connections beyond a number as they are accepted; sits on the listening channel. */
@@ -14,23 +15,47 @@ public final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private final int max;
     private final TransportEvents events;
     private final AtomicInteger open = new AtomicInteger();
+    private final int socketsMax;
+    private final AtomicInteger sockets;
 
     public ConnectionLimit(int max, TransportEvents events) {
+        this(max, Integer.MAX_VALUE, new AtomicInteger(), events);
+    }
+
+    /** Also keeps all listeners on these loops within {@link TransportLimits#socketsMax}. */
+    public ConnectionLimit(TransportLimits limits, EventLoops loops, TransportEvents events) {
+        this(limits.connectionsMax(), limits.socketsMax(), loops.sockets(), events);
+    }
+
+    private ConnectionLimit(int max, int socketsMax, AtomicInteger sockets, TransportEvents events) {
         this.max = max;
+        this.socketsMax = socketsMax;
+        this.sockets = sockets;
         this.events = events;
     }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object msg) {
         Channel accepted = (Channel) msg;
-        if (open.incrementAndGet() > max) {
-            open.decrementAndGet();
+        int own = open.incrementAndGet();
+        int all = sockets.incrementAndGet();
+        if (own > max || all > socketsMax) {
+            closed();
             events.connectionRefused(
-                    accepted.remoteAddress(), Refusal.TOO_MANY, "more than " + max + " connections (connectionsMax)");
+                    accepted.remoteAddress(),
+                    Refusal.TOO_MANY,
+                    own > max
+                            ? "more than " + max + " connections (connectionsMax)"
+                            : "more than " + socketsMax + " connections (the limit on open files)");
             accepted.unsafe().closeForcibly();
             return;
         }
-        accepted.closeFuture().addListener(closed -> open.decrementAndGet());
+        accepted.closeFuture().addListener(done -> closed());
         ctx.fireChannelRead(msg);
+    }
+
+    private void closed() {
+        open.decrementAndGet();
+        sockets.decrementAndGet();
     }
 }

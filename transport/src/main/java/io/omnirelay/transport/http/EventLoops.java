@@ -14,11 +14,13 @@ import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** The I/O threads of one server, shared by its listeners: epoll where it is to be had, else the JDK's NIO. */
 public final class EventLoops implements AutoCloseable {
     private final EventLoopGroup acceptors;
     private final EventLoopGroup workers;
+    private final AtomicInteger sockets = new AtomicInteger();
 
     /** Starts no thread yet: Netty does at the first use. */
     public EventLoops() {
@@ -36,6 +38,11 @@ public final class EventLoops implements AutoCloseable {
 
     public EventLoopGroup workers() {
         return workers;
+    }
+
+    /** Counts the TCP connections of all listeners. */
+    AtomicInteger sockets() {
+        return sockets;
     }
 
     /** The type for TCP that fits the threads. */
