@@ -160,6 +160,7 @@ public final class DoctorCommand implements Callable<Integer> {
             udp(session, view);
             if (view.serves()) {
                 regions(session);
+                leftPeers(session);
             }
             return view.serves();
         }
@@ -186,6 +187,23 @@ public final class DoctorCommand implements Callable<Integer> {
                 .with("omnirelay mesh replication status")));
         if (warnings.isEmpty()) {
             findings.add(Check.REPLICATION.well(region, "all regions answer, and follow the primary"));
+        }
+    }
+
+    /** Only a suggestion: an upgrade must not change the exit code. */
+    private void leftPeers(Session session) {
+        try {
+            if (session.client().quorum().capacity().getLeftPeersAwaitOptIn()) {
+                findings.add(Check.LEFT_PEERS.well(
+                        "quorum",
+                        "peers that have left are kept; to have them removed after a day, set"
+                                + " leases.remove-left-peers to true on every node"));
+            }
+        } catch (RegistryException e) {
+            // A credential that may not read the capacity cannot act on the suggestion either.
+            if (e.code().retryable()) {
+                findings.add(Check.LEFT_PEERS.unknown("quorum", e.detail().getMessage()));
+            }
         }
     }
 

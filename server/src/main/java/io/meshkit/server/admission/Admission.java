@@ -2,7 +2,6 @@ package io.meshkit.server.admission;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.AdmissionCapacity;
 import java.util.Map;
@@ -24,7 +23,7 @@ public final class Admission {
 
     private final Supplier<AdmissionLimits> limits;
     private final LongSupplier nanoTime;
-    private final MetricRegistry metrics;
+    private final Refusals refusals;
     private final Map<String, Identity> identities = new ConcurrentHashMap<>();
     private final AtomicInteger calls = new AtomicInteger();
 
@@ -81,7 +80,7 @@ public final class Admission {
     public Admission(Supplier<AdmissionLimits> limits, LongSupplier nanoTime, MetricRegistry metrics) {
         this.limits = limits;
         this.nanoTime = nanoTime;
-        this.metrics = metrics;
+        this.refusals = new Refusals(metrics);
         metrics.register("meshkit_admission_calls", (Gauge<Integer>) calls::get);
         metrics.register("meshkit_admission_identities", (Gauge<Integer>) identities::size);
     }
@@ -98,7 +97,7 @@ public final class Admission {
             long nanos = nanoTime.getAsLong();
             long waitNanos = identity.rate(now, nanos).take(nanos);
             if (waitNanos > 0) {
-                throw refused(
+                throw refusals.of(
                         "rate",
                         principal + " makes more than " + now.identityOpsPerSecond() + " calls per second",
                         1 + TimeUnit.NANOSECONDS.toMillis(waitNanos));
@@ -147,17 +146,8 @@ public final class Admission {
     private void take(AtomicInteger count, int max, String limit, String message) {
         if (count.incrementAndGet() > max) {
             count.decrementAndGet();
-            throw refused(limit, message, CONCURRENCY_RETRY_MS);
+            throw refusals.jittered(limit, message, CONCURRENCY_RETRY_MS);
         }
-    }
-
-    private RegistryException refused(String limit, String message, long retryMs) {
-        metrics.counter("meshkit_admission_refused_total{limit=\"" + limit + "\"}")
-                .inc();
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.OVERLOADED, message, "try again after the delay, with fewer calls at a time")
-                .setRetryDelay(RegistryException.millis(retryMs))
-                .build());
     }
 
     private Identity identity(AdmissionLimits now) {

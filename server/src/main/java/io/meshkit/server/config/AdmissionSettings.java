@@ -54,6 +54,26 @@ final class AdmissionSettings {
                             90,
                             "Share of admission.calls-max that is reserved for keep-alives and mesh.admin RPCs.")
                     .zero("none: under load leases may expire although their holders are alive")
+                    .whileRunning(),
+            number(
+                            "admission.lists-max",
+                            "lists",
+                            0,
+                            0,
+                            10_000,
+                            "Lists that this node reads and encodes at the same time. Others wait for their turn, or get"
+                                    + " OVERLOADED if that would take more than half of their remaining time.")
+                    .zero("half of the CPU cores, and at least one")
+                    .hazard("as many as there are cores: large lists delay keep-alives and small calls")
+                    .whileRunning(),
+            number(
+                            "admission.response-bytes-max",
+                            "bytes",
+                            64L << 20,
+                            1L << 20,
+                            1L << 40,
+                            "Bytes of large list responses that their callers have not received yet. Beyond that, an"
+                                    + " identity gets only one at a time.")
                     .whileRunning());
 
     static ServerConfig.Admission of(Effective values) {
@@ -62,6 +82,8 @@ final class AdmissionSettings {
                 values.number("admission.identity-burst-ops"),
                 (int) values.number("admission.identity-calls-max"),
                 (int) values.number("admission.calls-max"),
-                (int) values.number("admission.reserved-percent"));
+                (int) values.number("admission.reserved-percent"),
+                (int) values.number("admission.lists-max"),
+                values.number("admission.response-bytes-max"));
     }
 }

@@ -1,5 +1,6 @@
 package io.meshkit.server.config;
 
+import static io.meshkit.server.config.Setting.choice;
 import static io.meshkit.server.config.Setting.number;
 
 import java.util.List;
@@ -56,6 +57,21 @@ final class LeasesSettings {
                             1_000,
                             3_600_000,
                             "Window within which the" + " mass-expiry guard counts expiries.")
+                    .whileRunning(),
+            choice(
+                            "leases.remove-left-peers",
+                            "auto",
+                            List.of("auto", "true", "false"),
+                            "Whether peers with the status left are removed after a time. With auto they are, unless the quorum was"
+                                    + " created by release 0.2.0 or earlier. The leader's setting applies.")
+                    .whileRunning(),
+            number(
+                            "leases.remove-left-peers-after-ms",
+                            "ms",
+                            86_400_000,
+                            1_000,
+                            31_536_000_000L,
+                            "How long a peer with the status left is kept after its last change.")
                     .whileRunning());
 
     static ServerConfig.Leases of(Effective values) {
@@ -64,6 +80,8 @@ final class LeasesSettings {
                 values.number("leases.checkpoint-interval-ms"),
                 (int) values.number("leases.expiry-guard-percent"),
                 (int) values.number("leases.expiry-guard-count-min"),
-                values.number("leases.expiry-guard-window-ms"));
+                values.number("leases.expiry-guard-window-ms"),
+                values.text("leases.remove-left-peers"),
+                values.number("leases.remove-left-peers-after-ms"));
     }
 }

@@ -124,7 +124,13 @@ public record ServerConfig(
             boolean earlyElection, boolean links, RaftTimeouts timeouts, RaftLimits limits, SnapshotPolicy snapshots) {}
 
     public record Leases(
-            long suspectGraceMs, long checkpointIntervalMs, int guardPercent, int guardCountMin, long guardWindowMs) {}
+            long suspectGraceMs,
+            long checkpointIntervalMs,
+            int guardPercent,
+            int guardCountMin,
+            long guardWindowMs,
+            String removeLeftPeers,
+            long removeLeftPeersAfterMs) {}
 
     public record Storage(
             RocksDbOptions options, long recentRowsBytesMax, long freeBytesMin, long freeCheckIntervalMs) {}
@@ -139,7 +145,9 @@ public record ServerConfig(
             long identityBurstOps,
             int identityCallsMax,
             int callsMax,
-            int reservedPercent) {}
+            int reservedPercent,
+            int listsMax,
+            long responseBytesMax) {}
 
     /**
      * How workloads and members get certificates.

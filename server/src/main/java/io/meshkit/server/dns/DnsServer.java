@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class DnsServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsServer.class);
     private static final int QUERY_BYTES_MAX = 2_048;
-    private static final int CONNECTIONS_MAX = 1_024;
     private static final int IDLE_SECONDS = 10;
     private static final int UNSENT_BYTES_MAX = 256 << 10;
 
@@ -47,7 +46,8 @@ public final class DnsServer implements AutoCloseable {
     }
 
     /** @throws IOException if the port cannot be had */
-    public static DnsServer start(ServerConfig.Dns config, Catalog catalog, Freshness freshness, MetricRegistry metrics)
+    public static DnsServer start(
+            ServerConfig.Dns config, int connectionsMax, Catalog catalog, Freshness freshness, MetricRegistry metrics)
             throws IOException {
         DnsServer server = new DnsServer(new DnsResponder(
                 new MeshZone(catalog, config.domain(), config.ttlSeconds()),
@@ -55,7 +55,7 @@ public final class DnsServer implements AutoCloseable {
                 metrics));
         InetSocketAddress address = new InetSocketAddress(config.host(), config.port());
         for (ChannelFuture bound :
-                List.of(server.udp().bind(address), server.tcp().bind(address))) {
+                List.of(server.udp().bind(address), server.tcp(connectionsMax).bind(address))) {
             if (!bound.awaitUninterruptibly().isSuccess()) {
                 server.close();
                 throw new BindFailedException("dns", config.host(), config.port(), bound.cause());
@@ -72,11 +72,11 @@ public final class DnsServer implements AutoCloseable {
                 .handler(new Datagrams());
     }
 
-    private ServerBootstrap tcp() {
+    private ServerBootstrap tcp(int connectionsMax) {
         return new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
                 .channel(loops.channelType())
-                .handler(new ConnectionLimit(CONNECTIONS_MAX, TransportEvents.NONE))
+                .handler(new ConnectionLimit(connectionsMax, TransportEvents.NONE))
                 .childOption(
                         ChannelOption.WRITE_BUFFER_WATER_MARK,
                         new WriteBufferWaterMark(UNSENT_BYTES_MAX / 2, UNSENT_BYTES_MAX))

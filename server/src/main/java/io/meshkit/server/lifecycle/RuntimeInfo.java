@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /** What this process runs on, as one line for the log: the first questions when a node is slow or fails. */
 public final class RuntimeInfo {
@@ -26,22 +27,23 @@ public final class RuntimeInfo {
                 Runtime.version(),
                 runtime.availableProcessors(),
                 runtime.maxMemory() >> 20,
-                openFilesMax(),
+                openFilesMax().map(String::valueOf).orElse("an unknown number of"),
                 disk.type(),
                 disk.getUsableSpace() >> 20);
     }
 
     /** The soft limit, which counts; only Linux says it. */
-    private static String openFilesMax() {
+    public static Optional<Long> openFilesMax() {
         try {
             List<String> limits = Files.exists(LIMITS) ? Files.readAllLines(LIMITS) : List.of();
             return limits.stream()
                     .filter(line -> line.startsWith(OPEN_FILES))
                     .map(line -> line.substring(OPEN_FILES.length()).strip().split("\\s+")[0])
-                    .findFirst()
-                    .orElse("an unknown number of");
+                    .filter(limit -> !limit.equals("unlimited"))
+                    .map(Long::valueOf)
+                    .findFirst();
         } catch (IOException e) {
-            return "an unknown number of";
+            return Optional.empty();
         }
     }
 }

@@ -20,8 +20,11 @@ final class CallFamilies {
                     .by("verb"),
             gauge("meshkit_admission_calls", "Calls in progress."),
             gauge("meshkit_admission_calls_max", "Maximum number of calls in progress."),
+            gauge("meshkit_admission_lists_waiting", "Lists that are waiting for their turn."),
             gauge("meshkit_admission_identities", "Identities that admission control tracks."),
-            counter("meshkit_admission_refused_total", "Calls refused by a limit: rate, identity or node.")
+            counter(
+                            "meshkit_admission_refused_total",
+                            "Calls refused by a limit: rate, identity, node, lists or bytes.")
                     .by("limit"),
             counter("meshkit_access_denied_total", "Refused attempts.").by("code"),
             counter(

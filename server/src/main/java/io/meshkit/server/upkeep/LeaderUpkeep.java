@@ -35,7 +35,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the state while this node leads: starts a new quorum at the newest feature level, installs the quorum's
- * key, imports the access file of the first start, compacts the journal, and removes expired approvals.
+ * key, imports the access file of the first start, compacts the journal, and removes expired approvals and peers
+ * that left long ago.
  *
  * <p>Checks at intervals, and proposes at most one command at a time, so that upkeep never crowds out a mutation.
  * Thread: its own.
@@ -54,6 +55,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final Replica replica;
     private final String clusterId;
     private final Supplier<Retention> retention;
+    private final Supplier<PeerRetention> peers;
     private final SeedAccessRequest seed;
     private final RestoreFile restore;
     private final LongSupplier intervalMs;
@@ -74,13 +76,14 @@ public final class LeaderUpkeep implements AutoCloseable {
             Replica replica,
             String clusterId,
             Supplier<Retention> retention,
+            Supplier<PeerRetention> peers,
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
             NodeClock clock,
             String version) {
         LeaderUpkeep upkeep =
-                new LeaderUpkeep(replica, clusterId, retention, seed, restore, intervalMs, clock, version);
+                new LeaderUpkeep(replica, clusterId, retention, peers, seed, restore, intervalMs, clock, version);
         upkeep.thread.start();
         return upkeep;
     }
@@ -89,6 +92,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             Replica replica,
             String clusterId,
             Supplier<Retention> retention,
+            Supplier<PeerRetention> peers,
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
@@ -97,6 +101,7 @@ public final class LeaderUpkeep implements AutoCloseable {
         this.replica = replica;
         this.clusterId = clusterId;
         this.retention = retention;
+        this.peers = peers;
         this.seed = seed;
         this.restore = restore;
         this.intervalMs = intervalMs;
@@ -197,7 +202,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             }
             return ExpiredApprovals.exist(view, clock.millis() - CLOCK_SLACK_MS)
                     ? ForgetExpiredRequest.getDefaultInstance()
-                    : null;
+                    : peers.get().next(view, clock.millis()).orElse(null);
         }
     }
 

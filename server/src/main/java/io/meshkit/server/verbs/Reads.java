@@ -11,6 +11,7 @@ import io.meshkit.domain.access.VerbRule;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.Rights;
+import io.meshkit.server.admission.ListTurn;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -23,6 +24,8 @@ import io.omnirelay.transport.WireForm;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -82,6 +85,7 @@ public final class Reads {
             if (either.answer() != null) {
                 return either.answer();
             }
+            ListTurn.KEY.get().release();
             Waits.await(replica.awaitRevision(either.awaitRevision(), deadline.remainingMs()), deadline);
         }
     }
@@ -103,8 +107,14 @@ public final class Reads {
         ReadLevel level = options.getLevel() == ReadLevel.READ_LEVEL_UNSPECIFIED
                 ? ReadLevel.READ_LEVEL_LINEARIZABLE
                 : options.getLevel();
+        ListTurn turn = ListTurn.KEY.get();
         while (true) {
+            turn.release();
             reach(level, options, deadline);
+            CompletableFuture<Void> taken = turn.take(deadline.remainingMs());
+            if (taken.state() != Future.State.SUCCESS) {
+                Waits.await(taken, deadline);
+            }
             // Read before the snapshot is taken: the age may then be overstated, but never understated.
             Optional<Barrier.Confirmed> confirmed = barrier.newest();
             try (StoreSnapshot snapshot = replica.snapshot()) {

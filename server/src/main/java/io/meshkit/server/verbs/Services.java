@@ -1,6 +1,7 @@
 package io.meshkit.server.verbs;
 
 import com.google.protobuf.Message;
+import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCallHandler;
@@ -9,6 +10,8 @@ import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.options.VerbKind;
@@ -16,6 +19,7 @@ import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.NodeVerbs.Handler;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.WireForm;
 import java.util.List;
@@ -121,13 +125,27 @@ public final class Services {
         }
     }
 
+    /** An overloaded node must not spend its time on answers that nobody waits for. */
+    private static RegistryException tooLate() {
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the deadline passed before the node could begin",
+                        "allow more time")
+                .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                .build());
+    }
+
     private void answer(Verb verb, Handler handler, Message request, StreamObserver<Message> observer) {
         // With a cancel handler, answering a caller that has gone is no error. Waiting code learns of it through the
         // context.
         ((ServerCallStreamObserver<Message>) observer).setOnCancelHandler(() -> {});
         Message response;
         try {
-            response = handler.handle(request, Principal.current(), Deadline.ofCall(requestTimeoutMs.getAsLong()));
+            Deadline deadline = Deadline.ofCall(requestTimeoutMs.getAsLong());
+            if (deadline.passed() || Context.current().isCancelled()) {
+                throw tooLate();
+            }
+            response = handler.handle(request, Principal.current(), deadline);
         } catch (RuntimeException e) {
             var known = Waits.asRegistryException(e);
             if (known.getCause() != null) {

@@ -4,7 +4,6 @@ import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.meshkit.server.access.AccessInterceptor;
-import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.experiments.Disturbance;
@@ -55,16 +54,20 @@ final class ClientEndpoints implements AutoCloseable {
             AccessInterceptor access,
             Tracing tracing,
             RequestObserver observer,
-            AdmissionInterceptor admission,
+            List<ServerInterceptor> admission,
             List<Route> routes,
             TransportEvents events,
             Executor executor)
             throws IOException {
         ServerConfig config = live.get();
+        OpenFiles files = OpenFiles.of(config);
+        files.warnIfBelow(config.limits().connectionsMax());
         // Only calls that pass the policy and then the access check are traced and observed, with their principal.
         List<ServerInterceptor> chain = new ArrayList<>(List.of(policy, access));
         chain.addAll(tracing.ofClients());
-        chain.addAll(List.of(observer, admission, disturbance));
+        chain.add(observer);
+        chain.addAll(admission);
+        chain.add(disturbance);
         OmniRelayServer.Builder builder = OmniRelayServer.builder()
                 .host(config.listen().host())
                 .httpsPort(config.listen().httpsPort())
@@ -75,7 +78,7 @@ final class ClientEndpoints implements AutoCloseable {
                         config.clientTlsRules().http3(),
                         config.clientTlsRules().grpc())
                 .cors(Cors.of(config.corsOrigins()))
-                .limits(limits(config.limits()))
+                .limits(limits(config.limits(), files.clients()))
                 .http3(config.http3())
                 .events(events)
                 .executor(executor)
@@ -107,12 +110,13 @@ final class ClientEndpoints implements AutoCloseable {
         return new ServingWatch(server, answers.replica(), answers.readiness(), clock, electionMs).start();
     }
 
-    private static TransportLimits limits(ServerConfig.Limits limits) {
+    private static TransportLimits limits(ServerConfig.Limits limits, int socketsMax) {
         return TransportLimits.builder()
                 .requestBodyBytesMax(limits.requestBytesMax() + ENVELOPE_BYTES)
                 .requestTimeoutDefault(Duration.ofMillis(limits.requestTimeoutMs()))
                 .requestTimeoutMax(Duration.ofMillis(limits.requestTimeoutMs()))
                 .connectionsMax(limits.connectionsMax())
+                .socketsMax(socketsMax)
                 .streamsPerConnectionMax(limits.streamsPerConnectionMax())
                 .requestsInFlightMax(limits.requestsInFlightMax())
                 .sessionCallsMax(limits.sessionCallsMax())

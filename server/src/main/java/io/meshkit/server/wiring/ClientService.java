@@ -15,6 +15,9 @@ import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.AdmissionLimits;
+import io.meshkit.server.admission.ListInterceptor;
+import io.meshkit.server.admission.ListLimits;
+import io.meshkit.server.admission.ListQueue;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.compat.ControlServices;
 import io.meshkit.server.config.ConfigException;
@@ -46,6 +49,7 @@ import io.meshkit.server.reload.Reloader;
 import io.meshkit.server.replication.ReplicationVerbs;
 import io.meshkit.server.replication.Replicator;
 import io.meshkit.server.upkeep.LeaderUpkeep;
+import io.meshkit.server.upkeep.PeerRetention;
 import io.meshkit.server.upkeep.Retention;
 import io.meshkit.server.verbs.AccessVerbs;
 import io.meshkit.server.verbs.Contract;
@@ -159,6 +163,8 @@ public final class ClientService {
                 requestTimeoutMs);
         Admission admission = new Admission(
                 live.value("admission", now -> AdmissionLimits.of(now.admission())), System::nanoTime, node.metrics());
+        ListQueue lists = new ListQueue(
+                live.value("lists", now -> ListLimits.of(now.admission())), System::nanoTime, node.metrics());
         DiscoveryParts discovery = DiscoveryParts.start(node, clients, answers.barrier());
         NodeVerbs nodeVerbs = nodeVerbs(others, reads, admission, discovery.statuses());
         SteadyState steady = new SteadyState(replica, answers.status(), others.leadership());
@@ -205,7 +211,9 @@ public final class ClientService {
                                         node.liveNumber(
                                                 "slow requests",
                                                 now -> now.limits().slowRequestMs())),
-                                new AdmissionInterceptor(admission, Contract.scopes()),
+                                List.of(
+                                        new AdmissionInterceptor(admission, Contract.scopes()),
+                                        new ListInterceptor(lists)),
                                 routes(authenticator),
                                 new TransportMetrics(node.metrics()),
                                 node.executor()));
@@ -281,6 +289,7 @@ public final class ClientService {
                 replica,
                 node.clusterId(),
                 live.value("journal", now -> Retention.of(now.journal())),
+                live.value("peers that have left", now -> PeerRetention.of(now.leases())),
                 node.principals().hasAdmin() ? node.principals().seed() : SeedAccessRequest.getDefaultInstance(),
                 new RestoreFile(config.accessFile(), config.dataDirectory(), clock::millis),
                 node.liveNumber("journal check", now -> now.journal().checkIntervalMs()),
@@ -325,6 +334,7 @@ public final class ClientService {
                         new CapacityVerbs(
                                         replica,
                                         () -> live.get().journal(),
+                                        () -> PeerRetention.of(live.get().leases()),
                                         config.dataDirectory(),
                                         admission,
                                         clients.hub()::watchers,

@@ -26,7 +26,11 @@ record DiscoveryParts(XdsService xds, ServiceStatuses statuses) {
         node.closing()
                 .add("freshness of services", freshness.start(() -> dns != null || xds.hasStreams(), xds::review));
         if (dns != null) {
-            node.closing().add("DNS port", DnsServer.start(dns, catalog, freshness, node.metrics()));
+            node.closing()
+                    .add(
+                            "DNS port",
+                            DnsServer.start(
+                                    dns, OpenFiles.of(node.config()).dns(), catalog, freshness, node.metrics()));
         }
         ServiceStatuses statuses = new ServiceStatuses(node.config().node(), catalog, freshness, xds::clients);
         statuses.register(node.metrics());

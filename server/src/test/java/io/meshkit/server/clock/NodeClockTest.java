@@ -105,7 +105,7 @@ class NodeClockTest {
     }
 
     @Test
-    void lease_expiresWhenTheClockAdvances() throws Exception {
+    void lease_expiresWhenTheClockAdvances_andItsPeerIsRemovedADayLater() throws Exception {
         start(Map.of("leases", "{suspect-grace-ms: 600000}"));
         long lease = registerWithLease("silent", HOUR);
 
@@ -118,6 +118,12 @@ class NodeClockTest {
 
         quorum.advance(Duration.ofMinutes(11));
         Await.until(() -> status("silent") == PeerStatus.PEER_STATUS_LEFT);
+
+        quorum.advance(Duration.ofHours(25));
+        Await.until(() -> admin.peers()
+                .list(ListPeersRequest.getDefaultInstance())
+                .findAny()
+                .isEmpty());
     }
 
     @Test

@@ -77,6 +77,7 @@ class LeaderUpkeepTest {
                 replica,
                 "c",
                 () -> new Retention(0, 0, 0),
+                () -> new PeerRetention("false", 1_000),
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 5,

@@ -139,6 +139,7 @@ class RetentionTest {
                 replica,
                 CLUSTER,
                 () -> new Retention(50, 0, 0),
+                () -> new PeerRetention("false", 1_000),
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 10,

@@ -8,6 +8,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DirectorySize;
+import io.meshkit.server.upkeep.PeerRetention;
 import io.meshkit.server.verbs.NodeVerbs;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetCapacityRequest;
@@ -25,6 +26,7 @@ import java.util.function.Supplier;
 public final class CapacityVerbs {
     private final Replica replica;
     private final Supplier<ServerConfig.Journal> journal;
+    private final Supplier<PeerRetention> peers;
     private final Path dataDirectory;
     private final Admission admission;
     private final IntSupplier watches;
@@ -34,12 +36,14 @@ public final class CapacityVerbs {
     public CapacityVerbs(
             Replica replica,
             Supplier<ServerConfig.Journal> journal,
+            Supplier<PeerRetention> peers,
             Path dataDirectory,
             Admission admission,
             IntSupplier watches,
             IntSupplier watchesMax) {
         this.replica = replica;
         this.journal = journal;
+        this.peers = peers;
         this.dataDirectory = dataDirectory;
         this.admission = admission;
         this.watches = watches;
@@ -64,6 +68,7 @@ public final class CapacityVerbs {
         try (StoreSnapshot view = replica.snapshot()) {
             long newest = StateMeta.revision(view);
             capacity.setRevision(newest)
+                    .setLeftPeersAwaitOptIn(peers.get().awaitsOptIn(view))
                     .setJournal(JournalCapacity.newBuilder()
                             .setOldestRevision(newest == 0 ? 0 : StateMeta.oldestKept(view))
                             .setNewestRevision(newest)

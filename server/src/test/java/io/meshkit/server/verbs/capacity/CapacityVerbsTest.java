@@ -12,6 +12,7 @@ import io.meshkit.server.access.TestAccess;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionLimits;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.upkeep.PeerRetention;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.NodeVerbs;
 import io.meshkit.server.verbs.Peers;
@@ -44,6 +45,7 @@ class CapacityVerbsTest {
         return (GetCapacityResponse) new CapacityVerbs(
                         replica,
                         () -> new ServerConfig.Journal(1_000, 2_000, 0, 1),
+                        () -> new PeerRetention("auto", 1_000),
                         directory,
                         admission,
                         () -> 3,

@@ -1,0 +1,172 @@
+package io.meshkit.server.admission;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.api.RegistryException;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets only a few lists run at a time, because one can cost a thousand times as much as another call. Identities take
+ * turns. A list that would wait too long is refused before any work is done for it. Thread: any number.
+ */
+public final class ListQueue {
+    /** Smaller responses do not count towards the budget. */
+    static final int LARGE_BYTES = 64 << 10;
+
+    private static final long RETRY_MIN_MS = 100;
+    private static final long RETRY_MAX_MS = 2_000;
+
+    /** A longer list says more about a pause of the process than about the next lists. */
+    private static final long SAMPLE_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final Supplier<ListLimits> limits;
+    private final LongSupplier nanoTime;
+    private final Refusals refusals;
+
+    /** By identity; the first one is served next. */
+    private final SequencedMap<String, SequencedSet<Turn>> queues = new LinkedHashMap<>();
+
+    private final Map<String, Long> bytesByIdentity = new HashMap<>();
+    private int waiting;
+    private int running;
+    private long meanNanos;
+    private long bytes;
+
+    public ListQueue(Supplier<ListLimits> limits, LongSupplier nanoTime, MetricRegistry metrics) {
+        this.limits = limits;
+        this.nanoTime = nanoTime;
+        this.refusals = new Refusals(metrics);
+        metrics.register("meshkit_admission_lists_waiting", (Gauge<Integer>) this::waiting);
+    }
+
+    private synchronized int waiting() {
+        return waiting;
+    }
+
+    Turn turn(String identity) {
+        return new Turn(identity);
+    }
+
+    /** One call's place in the queue. */
+    final class Turn implements ListTurn {
+        private final String identity;
+        private @Nullable CompletableFuture<Void> wanted;
+        private boolean runs;
+        private long sinceNanos;
+        private long responseBytes;
+
+        private Turn(String identity) {
+            this.identity = identity;
+        }
+
+        @Override
+        public CompletableFuture<Void> take(long remainingMs) {
+            CompletableFuture<Void> granted = new CompletableFuture<>();
+            long waitMaxMs = remainingMs / 2;
+            synchronized (ListQueue.this) {
+                release();
+                long expectedMs = expectedWaitMs();
+                if (expectedMs > waitMaxMs) {
+                    return CompletableFuture.failedFuture(busy(expectedMs));
+                }
+                wanted = granted;
+                queues.computeIfAbsent(identity, name -> new LinkedHashSet<>()).add(this);
+                waiting++;
+                startNext();
+            }
+            return granted.isDone()
+                    ? granted
+                    : granted.orTimeout(waitMaxMs, TimeUnit.MILLISECONDS)
+                            .exceptionallyCompose(late -> CompletableFuture.failedFuture(busy(waitMaxMs)));
+        }
+
+        /** Each other identity gets at most one turn for each of this one's. */
+        private long expectedWaitMs() {
+            SequencedSet<Turn> own = queues.get(identity);
+            long ahead = Math.min(waiting, (long) queues.size() * (1 + (own == null ? 0 : own.size())));
+            return TimeUnit.NANOSECONDS.toMillis(
+                    ahead * meanNanos / limits.get().runningMax());
+        }
+
+        @Override
+        public void release() {
+            synchronized (ListQueue.this) {
+                SequencedSet<Turn> own = queues.get(identity);
+                if (own != null && own.remove(this)) {
+                    waiting--;
+                    if (own.isEmpty()) {
+                        queues.remove(identity);
+                    }
+                }
+                if (runs) {
+                    runs = false;
+                    running--;
+                    meanNanos += (Math.min(nanoTime.getAsLong() - sinceNanos, SAMPLE_MAX_NANOS) - meanNanos) / 8;
+                    startNext();
+                }
+            }
+        }
+
+        /**
+         * Counts the response until the call has {@link #ended}. An identity may always have one, so that a caller that
+         * does not read cannot block the others.
+         *
+         * @throws RegistryException OVERLOADED if it must not be sent
+         */
+        void respond(int size) {
+            if (size < LARGE_BYTES) {
+                return;
+            }
+            synchronized (ListQueue.this) {
+                if (bytes + size > limits.get().responseBytesMax() && bytesByIdentity.containsKey(identity)) {
+                    throw refusals.jittered("bytes", "this node has too many large responses in flight", RETRY_MIN_MS);
+                }
+                responseBytes += size;
+                bytes += size;
+                bytesByIdentity.merge(identity, (long) size, Long::sum);
+            }
+        }
+
+        /** The response has been delivered, or the caller has gone. */
+        void ended() {
+            synchronized (ListQueue.this) {
+                release();
+                long own = responseBytes;
+                responseBytes = 0;
+                bytes -= own;
+                bytesByIdentity.computeIfPresent(identity, (name, all) -> all == own ? null : all - own);
+            }
+        }
+    }
+
+    private void startNext() {
+        while (running < limits.get().runningMax() && !queues.isEmpty()) {
+            Map.Entry<String, SequencedSet<Turn>> first = queues.pollFirstEntry();
+            Turn next = first.getValue().removeFirst();
+            waiting--;
+            if (!first.getValue().isEmpty()) {
+                queues.putLast(first.getKey(), first.getValue());
+            }
+            if (next.wanted != null && next.wanted.complete(null)) {
+                next.runs = true;
+                next.sinceNanos = nanoTime.getAsLong();
+                running++;
+            }
+        }
+    }
+
+    private RegistryException busy(long waitMs) {
+        return refusals.jittered(
+                "lists", "too many lists are waiting on this node", Math.clamp(waitMs, RETRY_MIN_MS, RETRY_MAX_MS));
+    }
+}

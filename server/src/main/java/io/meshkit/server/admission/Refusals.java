@@ -1,0 +1,30 @@
+package io.meshkit.server.admission;
+
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** Creates and counts the errors of calls that are not admitted. Thread: any number. */
+final class Refusals {
+    private final MetricRegistry metrics;
+
+    Refusals(MetricRegistry metrics) {
+        this.metrics = metrics;
+    }
+
+    /** @param limit the label of the metric */
+    RegistryException of(String limit, String message, long retryMs) {
+        metrics.counter("meshkit_admission_refused_total{limit=\"" + limit + "\"}")
+                .inc();
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.OVERLOADED, message, "try again after the delay, with fewer calls at a time")
+                .setRetryDelay(RegistryException.millis(retryMs))
+                .build());
+    }
+
+    /** With a delay of one to two times the given one, so that callers refused together do not return together. */
+    RegistryException jittered(String limit, String message, long retryMs) {
+        return of(limit, message, retryMs + ThreadLocalRandom.current().nextLong(retryMs + 1));
+    }
+}

@@ -1,0 +1,41 @@
+package io.meshkit.server.wiring;
+
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.lifecycle.RuntimeInfo;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How many TCP connections the node can afford, so that clients cannot take the file descriptors without which it would
+ * halt.
+ *
+ * @param clients on the HTTPS and gRPC ports together
+ */
+record OpenFiles(int clients, int dns) {
+    private static final Logger LOG = LoggerFactory.getLogger(OpenFiles.class);
+
+    /** For jars, event loops, logs, the Raft log, checkpoints, probes and the connections between members. */
+    private static final int RESERVE = 320;
+
+    /** An administrator must be able to connect even if the limit is far too low. */
+    private static final int SOCKETS_MIN = 32;
+
+    private static final int DNS_MAX = 1_024;
+
+    static OpenFiles of(ServerConfig config) {
+        long limit = RuntimeInfo.openFilesMax().orElse(Long.MAX_VALUE);
+        long free = limit - RESERVE - config.storage().options().openFilesMax();
+        int sockets = Math.clamp(free, SOCKETS_MIN, Integer.MAX_VALUE);
+        int dns = config.dns() == null ? 0 : Math.min(DNS_MAX, sockets / 4);
+        return new OpenFiles(sockets - dns, dns);
+    }
+
+    void warnIfBelow(int connectionsMax) {
+        if (clients < connectionsMax) {
+            LOG.warn(
+                    "this node accepts only {} TCP connections of clients, because the process may open too few files;"
+                            + " raise that limit (LimitNOFILE, ulimit -n), or lower limits.connections-max",
+                    clients);
+        }
+    }
+}
