@@ -57,7 +57,7 @@ class MeshKitClientTest {
             GetPeerResponse.newBuilder().setPeer(Peer.newBuilder().setId("a")).build();
     private static final GetPeerResponse GOT_FROM_LEADER =
             GOT.toBuilder().setReadInfo(ReadInfo.newBuilder().setRole("leader")).build();
-    /** For nodes that are {@link #connected}, or away: connecting may take longer. */
+    /** For nodes that are {@link #connected}: connecting may take longer. */
     private static final CallSettings SHORT = CallSettings.DEFAULT.withDeadline(Duration.ofMillis(1_500));
 
     @TempDir
@@ -278,7 +278,10 @@ class MeshKitClientTest {
     void call_nothingReachable_saysThatNothingWasApplied() {
         FakeNode node = node("node-1");
         node.stop();
-        RegistryException thrown = fails(client(node), SHORT);
+        // The next attempt would come after the deadline, so the call ends with the first, however long that takes.
+        Duration pause = Duration.ofHours(1);
+        MeshKitClient client = client(new RetryPolicy(pause, pause, Duration.ofMinutes(1)), node);
+        RegistryException thrown = fails(client, CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)));
         assertThat(thrown.code()).isEqualTo(ErrorCode.NO_QUORUM);
         assertThat(thrown.detail().getApplied()).isEqualTo(Applied.APPLIED_NO);
         assertThat(thrown.detail().getMessage()).contains("node-1");
