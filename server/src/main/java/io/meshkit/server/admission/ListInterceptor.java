@@ -6,6 +6,7 @@ import io.grpc.Contexts;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
@@ -27,7 +28,7 @@ public final class ListInterceptor implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Principal principal = Principal.KEY.get();
-        if (principal == null || !call.getMethodDescriptor().getFullMethodName().contains("/List")) {
+        if (principal == null || !isList(call.getMethodDescriptor())) {
             return next.startCall(call, headers);
         }
         ListQueue.Turn turn = queue.turn(principal.name());
@@ -46,6 +47,11 @@ public final class ListInterceptor implements ServerInterceptor {
                 super.onComplete();
             }
         };
+    }
+
+    private static boolean isList(MethodDescriptor<?, ?> method) {
+        return method.getType() == MethodDescriptor.MethodType.UNARY
+                && method.getFullMethodName().contains("/List");
     }
 
     private static final class Responding<Q, R> extends SimpleForwardingServerCall<Q, R> {
