@@ -4,7 +4,6 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.Binding;
@@ -40,7 +39,7 @@ record Narrowing(
                 List.copyOf(binding.getClustersList()),
                 List.copyOf(binding.getConfigsList()),
                 List.copyOf(binding.getPeerRolesList()),
-                LabelSelector.parse("labelSelector", text, new Check()),
+                LabelSelector.ofChecked(text),
                 text);
     }
 

@@ -4,7 +4,6 @@ import com.google.protobuf.Message;
 import com.google.protobuf.ProtocolMessageEnum;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
-import io.meshkit.domain.validation.LabelSelector;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -49,11 +48,6 @@ final class Filters {
     static String search(String asked, Check check) {
         check.text("search", asked, DomainLimits.TEXT_BYTES_MAX);
         return asked.toLowerCase(Locale.ROOT);
-    }
-
-    /** @param checked a label selector that is known to be valid */
-    static LabelSelector selector(String checked) {
-        return LabelSelector.parse("labelSelector", checked, new Check());
     }
 
     static void known(String field, List<? extends ProtocolMessageEnum> values, Check check) {

@@ -97,7 +97,7 @@ public final class PeerQueries {
     /** See {@link PeerIndexes#prefixes}; the request must be valid. */
     static List<byte[]> prefixes(StoreView view, ListPeersRequest request) {
         return PeerIndexes.prefixes(
-                view, request.getClusterId(), request.getRole(), Filters.selector(request.getLabelSelector()));
+                view, request.getClusterId(), request.getRole(), LabelSelector.ofChecked(request.getLabelSelector()));
     }
 
     /** All peers, or those of a cluster through its index; sorted by id in both cases. */

@@ -1,6 +1,7 @@
 package io.meshkit.domain.query;
 
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordChange;
@@ -51,7 +52,7 @@ public final class WatchTopics {
             return ofRole(request.getRole());
         }
         SortedMap<String, String> labels =
-                Filters.selector(request.getLabelSelector()).required();
+                LabelSelector.ofChecked(request.getLabelSelector()).required();
         if (!labels.isEmpty()) {
             return ofLabel(labels.firstKey(), labels.firstEntry().getValue());
         }

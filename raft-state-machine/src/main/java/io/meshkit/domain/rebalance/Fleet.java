@@ -10,7 +10,6 @@ import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.records.WorkerKind;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
-import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
@@ -180,8 +179,7 @@ final class Fleet {
      * region, so that nothing leaves its region because another one has room.
      */
     private void readPeers() {
-        LabelSelector selector =
-                LabelSelector.parse("peerSelector", policy.policy().getPeerSelector(), new Check());
+        LabelSelector selector = LabelSelector.ofChecked(policy.policy().getPeerSelector());
         TreeSet<List<String>> alike = new TreeSet<>(Comparator.comparing(List::toString));
         if (selector == LabelSelector.ALL) {
             TreeSet<String> present = new TreeSet<>();

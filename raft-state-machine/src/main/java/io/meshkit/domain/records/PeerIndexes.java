@@ -6,7 +6,6 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.domain.validation.Times;
@@ -20,7 +19,6 @@ import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.PeerStatus;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -77,11 +75,6 @@ public final class PeerIndexes {
             prefixes.add(PeerKind.byClusterPrefix(clusterId));
         }
         return prefixes;
-    }
-
-    /** Of the {@link #prefixes}, the one with the fewest rows; empty if all peers must be read. */
-    public static Optional<byte[]> narrowest(StoreView view, String clusterId, String role, LabelSelector selector) {
-        return Rows.narrowest(view, prefixes(view, clusterId, role, selector));
     }
 
     /** The peer's id in a row under one of the {@link #prefixes}. */

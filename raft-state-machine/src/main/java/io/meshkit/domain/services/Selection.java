@@ -2,7 +2,7 @@ package io.meshkit.domain.services;
 
 import io.meshkit.api.PeerFitness;
 import io.meshkit.domain.records.PeerIndexes;
-import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Peer;
@@ -27,9 +27,9 @@ public final class Selection {
     public Selection(Service service) {
         this.service = service;
         this.role = roleOf(service);
-        this.selector = parse(service.getLabelSelector());
+        this.selector = LabelSelector.ofChecked(service.getLabelSelector());
         this.subsets = service.getSubsetsList().stream()
-                .map(subset -> parse(subset.getLabelSelector()))
+                .map(subset -> LabelSelector.ofChecked(subset.getLabelSelector()))
                 .toList();
     }
 
@@ -44,17 +44,13 @@ public final class Selection {
                 : service.getRole();
     }
 
-    private static LabelSelector parse(String checked) {
-        return LabelSelector.parse("labelSelector", checked, new Check());
-    }
-
     public Service service() {
         return service;
     }
 
     /** The prefix of index rows that lead to all peers of the service; empty if there is no such index. */
     Optional<byte[]> index(StoreView view) {
-        return PeerIndexes.narrowest(view, "", role, selector);
+        return Rows.narrowest(view, PeerIndexes.prefixes(view, "", role, selector));
     }
 
     /** Null: the peer does not belong to the service. */

@@ -57,6 +57,11 @@ public final class LabelSelector {
         return new LabelSelector(List.copyOf(terms));
     }
 
+    /** Parses a selector that has been checked before. */
+    public static LabelSelector ofChecked(String text) {
+        return parse("labelSelector", text, new Check());
+    }
+
     public boolean matches(Map<String, String> labels) {
         for (Term term : terms) {
             if (!term.matches(labels)) {
