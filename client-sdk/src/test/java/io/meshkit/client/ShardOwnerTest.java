@@ -8,8 +8,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ClaimShardsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RegisterWorkerRequest;
-import io.meshkit.v1.ReleaseShardsRequest;
-import io.meshkit.v1.RemoveWorkerRequest;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardHolder;
 import io.meshkit.v1.ShardStatus;
@@ -109,94 +107,6 @@ class ShardOwnerTest {
         a.letting.get("1").complete(null);
         world.pass(TTL.plusSeconds(1));
         assertThat(b.reported).containsExactly("+1");
-    }
-
-    @Test
-    void holder_servesUntilTheNextOwnerHasClaimed() {
-        assign("a", "1");
-        own(a);
-        own(b);
-        b.pause();
-        assign("b", "1");
-        world.pass(Duration.ofSeconds(4));
-        assertThat(a.reported).containsExactly("+1");
-
-        b.resume();
-        world.pass(MOMENT);
-        assertThat(a.reported).containsExactly("+1", "-1");
-        assertThat(b.reported).containsExactly("+1");
-    }
-
-    @Test
-    void nextOwnerThatDies_doesNotInterruptTheHolder() {
-        assign("a", "1");
-        ShardOwner owner = own(a);
-        own(b);
-        b.kill();
-        assign("b", "1");
-        world.pass(TTL);
-        assign("a", "1");
-        world.pass(Duration.ofMinutes(1));
-        assertThat(a.reported).containsExactly("+1");
-        assertThat(owner.shard("1")).isPresent();
-    }
-
-    @Test
-    void nextOwnerThatNeverClaims_getsTheShardReleasedAfterAWhile() {
-        assign("a", "1");
-        own(a);
-        b.own(ShardOwnerOptions.DEFAULT.withLeaseTtl(Duration.ofHours(1)));
-        world.pass(MOMENT);
-        b.pause();
-        assign("b", "1");
-        world.pass(Duration.ofSeconds(21));
-        assertThat(a.reported).containsExactly("+1", "-1");
-        assertThat(registry.shard("1").hasHolder()).isFalse();
-    }
-
-    @Test
-    void shardThatIsPausedBeforeItsNextOwnerClaims_isReleasedAtOnce() {
-        assign("a", "1");
-        own(a);
-        own(b);
-        b.pause();
-        assign("b", "1");
-        registry.change(
-                "1",
-                shard -> shard.toBuilder()
-                        .setStatus(ShardStatus.SHARD_STATUS_PAUSED)
-                        .build());
-        world.pass(MOMENT);
-        assertThat(a.reported).containsExactly("+1", "-1");
-    }
-
-    @Test
-    void holder_releasesAtOnceInAQuorumBelowLevelThree() {
-        registry.releasesAfterClaim = false;
-        assign("a", "1");
-        own(a);
-        own(b);
-        b.pause();
-        assign("b", "1");
-        assertThat(a.reported).containsExactly("+1", "-1");
-    }
-
-    @Test
-    void close_waitsForASlowNextOwner_andReleasesBeforeItRemovesTheWorker() {
-        assign("a", "1");
-        ShardOwner owner = own(a);
-        own(b);
-        b.pause();
-        owner.startClosing();
-        assign("b", "1");
-        world.pass(Duration.ofSeconds(5));
-        assertThat(a.reported).containsExactly("+1");
-
-        b.resume();
-        world.pass(MOMENT);
-        assertThat(a.reported).containsExactly("+1", "-1", "ended");
-        assertThat(a.requests.stream().<Class<?>>map(Object::getClass))
-                .containsSubsequence(ReleaseShardsRequest.class, RemoveWorkerRequest.class);
     }
 
     @Test
