@@ -160,7 +160,7 @@ class ServicesTest {
                 .containsExactly(
                         "left out, address cannot be called: c",
                         "left out, address of another peer: b",
-                        "left out, no grpc or http2 endpoint: d",
+                        "left out, no grpc, http2, http, https or tcp endpoint: d",
                         "only in SRV records, as xDS and A records need an IP address: e");
 
         given(Make.leave("a", 0), orders().setPort(81));

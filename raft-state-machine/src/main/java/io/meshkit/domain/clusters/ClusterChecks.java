@@ -8,6 +8,8 @@ import java.util.List;
 
 /** Checks on a cluster's descriptor that do not depend on the state. */
 final class ClusterChecks {
+    private static final List<String> TRANSPORTS = List.of("http3", "http2", "grpc");
+
     private ClusterChecks() {}
 
     /** Checks a complete descriptor, which must have the governance fields. */
@@ -38,7 +40,7 @@ final class ClusterChecks {
                 .each("cluster.replicationEndpoints", cluster.getReplicationEndpointsCount(), i -> {
                     var endpoint = cluster.getReplicationEndpoints(i);
                     check.endpoint(
-                            "cluster.replicationEndpoints[" + i + "]", endpoint.getTransport(), endpoint.getAddress());
+                            "cluster.replicationEndpoints[" + i + "]", TRANSPORTS, endpoint.getTransport(), endpoint.getAddress());
                 });
         notItself("cluster.dependencies", cluster.getDependenciesList(), cluster, check);
         if (cluster.hasFailoverPolicy()) {

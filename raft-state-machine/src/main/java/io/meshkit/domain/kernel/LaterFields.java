@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.options.Annotations;
+import io.meshkit.options.LaterValues;
 import io.meshkit.v1.Command;
 import java.util.List;
 import java.util.Objects;
@@ -58,6 +59,8 @@ public final class LaterFields {
                     needed = Math.max(needed, needed(inner));
                 } else if (value instanceof EnumValueDescriptor constant) {
                     needed = Math.max(needed, level(constant));
+                } else if (value instanceof String text) {
+                    needed = Math.max(needed, level(field, text));
                 }
             }
         }
@@ -100,7 +103,8 @@ public final class LaterFields {
                 level(field) > FeatureLevel.FIRST
                         || field.getEnumType().getValues().stream()
                                 .anyMatch(value -> level(value) > FeatureLevel.FIRST);
-            default -> level(field) > FeatureLevel.FIRST;
+            default ->
+                level(field) > FeatureLevel.FIRST || field.getOptions().hasExtension(Annotations.laterValues);
         };
     }
 
@@ -124,6 +128,11 @@ public final class LaterFields {
 
     private static int level(FieldDescriptor field) {
         return Math.max(FeatureLevel.FIRST, field.getOptions().getExtension(Annotations.level));
+    }
+
+    private static int level(FieldDescriptor field, String text) {
+        LaterValues later = field.getOptions().getExtension(Annotations.laterValues);
+        return later.getValuesList().contains(text) ? later.getLevel() : FeatureLevel.FIRST;
     }
 
     private static int level(EnumValueDescriptor value) {

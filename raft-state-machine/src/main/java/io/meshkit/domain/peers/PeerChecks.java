@@ -1,11 +1,14 @@
 package io.meshkit.domain.peers;
 
+import java.util.List;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerHealth;
 
 /** Checks on a peer that do not depend on the state. */
 final class PeerChecks {
+    private static final List<String> TRANSPORTS = List.of("grpc", "http2", "http3", "http", "https", "tcp");
+
     private PeerChecks() {}
 
     static void description(Peer peer, Check check) {
@@ -21,7 +24,7 @@ final class PeerChecks {
                 .texts("peer.capabilities", peer.getCapabilitiesList())
                 .each("peer.endpoints", peer.getEndpointsCount(), i -> {
                     var endpoint = peer.getEndpoints(i);
-                    check.endpoint("peer.endpoints[" + i + "]", endpoint.getTransport(), endpoint.getAddress());
+                    check.endpoint("peer.endpoints[" + i + "]", TRANSPORTS, endpoint.getTransport(), endpoint.getAddress());
                 });
         if (peer.hasHealth()) {
             health(peer.getHealth(), check);

@@ -84,6 +84,7 @@ public final class ServiceQueries {
         return ServiceEndpoint.newBuilder()
                 .setPeerId(instance.peerId())
                 .setAddress(Objects.toString(instance.address(), ""))
+                .setTransport(instance.transport())
                 .setRegion(instance.place().region())
                 .setZone(instance.place().zone())
                 .setClusterId(instance.clusterId())

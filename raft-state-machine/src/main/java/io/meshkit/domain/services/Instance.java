@@ -12,12 +12,14 @@ import org.jspecify.annotations.Nullable;
  * What a service needs to know of one of its peers. Most changes of a peer leave it equal.
  *
  * @param address null: the peer has no endpoint that fits
+ * @param transport of that endpoint; empty if there is none
  * @param subsets all that it matches; it belongs to the first
  * @param absence why the peer takes no calls; empty if it does
  */
 public record Instance(
         String peerId,
         @Nullable HostPort address,
+        String transport,
         Place place,
         String clusterId,
         List<String> subsets,
@@ -27,7 +29,7 @@ public record Instance(
 
     /** As if a suspect were alive. */
     Instance trusted() {
-        return absence.equals(SUSPECT) ? new Instance(peerId, address, place, clusterId, subsets, "", fit) : this;
+        return absence.equals(SUSPECT) ? new Instance(peerId, address, transport, place, clusterId, subsets, "", fit) : this;
     }
 
     public String subset() {

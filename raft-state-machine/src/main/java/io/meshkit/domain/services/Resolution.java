@@ -27,6 +27,7 @@ public final class Resolution {
     private final List<Instance> instances;
     private final ClusterOrder clusters;
     private final SortedMap<String, String> holders;
+    private final ServiceProtocol protocol;
     private final List<Instance> serving = new ArrayList<>();
     private final TreeMap<String, LeftOut> leftOut = new TreeMap<>();
 
@@ -43,6 +44,7 @@ public final class Resolution {
         this.instances = List.copyOf(instances);
         this.clusters = clusters;
         this.holders = holders;
+        this.protocol = commonProtocol();
         TreeSet<String> addresses = new TreeSet<>();
         for (Instance instance : instances) {
             LeftOut why = judge(instance, addresses);
@@ -54,7 +56,40 @@ public final class Resolution {
         }
     }
 
+    /** Peers that take no calls count only if all are such, so that a service keeps its protocol while it is down. */
+    private ServiceProtocol commonProtocol() {
+        if (!service.getTransport().isEmpty()) {
+            return ServiceProtocol.of(service.getTransport());
+        }
+        int[] present = new int[ServiceProtocol.values().length];
+        int[] all = new int[present.length];
+        for (Instance instance : instances) {
+            if (instance.address() != null) {
+                int spoken = ServiceProtocol.of(instance.transport()).ordinal();
+                all[spoken]++;
+                present[spoken] += unavailable(instance) == null ? 1 : 0;
+            }
+        }
+        return Collections.max(
+                List.of(ServiceProtocol.values()),
+                Comparator.<ServiceProtocol>comparingInt(each -> present[each.ordinal()])
+                        .thenComparingInt(each -> all[each.ordinal()])
+                        .thenComparing(Comparator.reverseOrder()));
+    }
+
     private @Nullable LeftOut judge(Instance instance, TreeSet<String> addresses) {
+        LeftOut unavailable = unavailable(instance);
+        if (unavailable != null) {
+            return unavailable;
+        }
+        if (ServiceProtocol.of(instance.transport()) != protocol) {
+            return badAddress(instance.transport() + " endpoint in a service of " + protocol.transports() + " peers");
+        }
+        return addresses.add(instance.target().toString()) ? null : badAddress("address of another peer");
+    }
+
+    /** Why the peer takes no calls, regardless of the other peers. */
+    private @Nullable LeftOut unavailable(Instance instance) {
         String absence = instance.absence().isEmpty() ? clusters.absence(instance.clusterId()) : instance.absence();
         if (!absence.isEmpty()) {
             return new LeftOut(absence, null);
@@ -64,13 +99,10 @@ public final class Resolution {
         }
         HostPort address = instance.address();
         if (address == null) {
-            return badAddress("no " + (service.getTransport().isEmpty() ? "grpc or http2" : service.getTransport())
+            return badAddress("no " + (service.getTransport().isEmpty() ? "grpc, http2, http, https or tcp" : service.getTransport())
                     + " endpoint");
         }
-        if (address.kind() == HostPort.Kind.UNUSABLE) {
-            return badAddress("address cannot be called");
-        }
-        return addresses.add(address.toString()) ? null : badAddress("address of another peer");
+        return address.kind() == HostPort.Kind.UNUSABLE ? badAddress("address cannot be called") : null;
     }
 
     private static LeftOut badAddress(String reason) {
@@ -79,6 +111,11 @@ public final class Resolution {
 
     public Service service() {
         return service;
+    }
+
+    /** The protocol of the service's transport, or else of most of its peers. Peers that speak another are left out. */
+    public ServiceProtocol protocol() {
+        return protocol;
     }
 
     /**

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Which peers belong to a service. Immutable. */
 public final class Selection {
-    /** Those that xDS clients speak, best first. */
-    static final List<String> TRANSPORTS = List.of("grpc", "http2");
+    /** The transports that a service can have, in order of preference. */
+    static final List<String> TRANSPORTS = List.of("grpc", "http2", "http", "https", "tcp");
 
     private final Service service;
     private final String role;
@@ -67,9 +67,11 @@ public final class Selection {
                 matched.add(service.getSubsets(i).getName());
             }
         }
+        PeerEndpoint endpoint = endpoint(peer);
         return new Instance(
                 peer.getId(),
-                address(peer),
+                endpoint == null ? null : address(endpoint),
+                endpoint == null ? "" : endpoint.getTransport(),
                 new Place(peer.getRegion(), peer.getZone()),
                 peer.getClusterId(),
                 List.copyOf(matched),
@@ -77,16 +79,16 @@ public final class Selection {
                 PeerFitness.isFit(peer));
     }
 
-    private @Nullable HostPort address(Peer peer) {
+    private @Nullable PeerEndpoint endpoint(Peer peer) {
         boolean any = service.getTransport().isEmpty();
         for (String transport : any ? TRANSPORTS : List.of(service.getTransport())) {
             for (PeerEndpoint endpoint : peer.getEndpointsList()) {
                 if (endpoint.getTransport().equals(transport)) {
-                    return address(endpoint);
+                    return endpoint;
                 }
             }
         }
-        return any && service.getPort() > 0 && peer.getEndpointsCount() > 0 ? address(peer.getEndpoints(0)) : null;
+        return any && service.getPort() > 0 && peer.getEndpointsCount() > 0 ? peer.getEndpoints(0) : null;
     }
 
     private HostPort address(PeerEndpoint endpoint) {

@@ -53,7 +53,7 @@ public final class ServiceHandlers {
                         service.getTransport().isEmpty() || Selection.TRANSPORTS.contains(service.getTransport()),
                         "service.transport",
                         "a service cannot have the transport " + Check.shown(service.getTransport()),
-                        "grpc or http2; or leave it out")
+                        "grpc, http2, http, https or tcp; or leave it out")
                 .that(
                         service.getPort() >= 0 && service.getPort() <= PORT_MAX,
                         "service.port",
@@ -69,6 +69,7 @@ public final class ServiceHandlers {
                         "service.subsets",
                         "no subset has a weight, so none would get calls",
                         "give at least one a weight above 0");
+        CallPolicy.check(service, check);
     }
 
     private static void subset(String field, ServiceSubset subset, TreeSet<String> names, Check check) {

@@ -142,12 +142,13 @@ public final class Check {
         return this;
     }
 
-    public Check endpoint(String field, String transport, String address) {
+    /** @param transports those that this kind of endpoint can have */
+    public Check endpoint(String field, List<String> transports, String transport, String address) {
         that(
-                transport.equals("http3") || transport.equals("http2") || transport.equals("grpc"),
+                transports.contains(transport),
                 field + ".transport",
                 "unknown transport: " + shown(transport),
-                "http3, http2 or grpc");
+                String.join(", ", transports.subList(0, transports.size() - 1)) + " or " + transports.getLast());
         var matcher = ADDRESS.matcher(address);
         boolean valid = matcher.matches()
                 && Integer.parseInt(matcher.group(1)) >= 1

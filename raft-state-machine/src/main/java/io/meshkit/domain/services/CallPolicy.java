@@ -1,0 +1,118 @@
+package io.meshkit.domain.services;
+
+import com.google.protobuf.Duration;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceTls;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The TLS, timeout and retries that a service asks of xDS clients. A value that passes here is valid in xDS too. */
+public final class CallPolicy {
+    /** gRPC makes at most five attempts. */
+    private static final int RETRIES_MAX = 4;
+
+    private static final long TIMEOUT_SECONDS_MAX = 86_400;
+    private static final int NANOS_PER_MS = 1_000_000;
+    private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9._-]{1,253}");
+    private static final Pattern ALT_NAME = Pattern.compile("[!-~]+");
+    private static final Pattern ABSOLUTE_PATH = Pattern.compile("/\\P{Cntrl}+");
+
+    /** The failures after which a peer has most likely not processed the call. */
+    private static final List<String> RETRY_ON_DEFAULT = List.of("connect-failure", "refused-stream", "unavailable");
+
+    /** gRPC knows the last five, and ignores the others. */
+    private static final List<String> RETRY_ON = List.of(
+            "connect-failure",
+            "refused-stream",
+            "reset",
+            "gateway-error",
+            "5xx",
+            "unavailable",
+            "cancelled",
+            "deadline-exceeded",
+            "internal",
+            "resource-exhausted");
+
+    private CallPolicy() {}
+
+    public static List<String> retryOn(Service service) {
+        return service.getRetryOnCount() == 0 ? RETRY_ON_DEFAULT : service.getRetryOnList();
+    }
+
+    static void check(Service service, Check check) {
+        check.that(
+                        !service.hasTimeout() || isTimeout(service.getTimeout()),
+                        "service.timeout",
+                        "the timeout is out of range",
+                        "1 ms to 1 day; or leave it out, for no limit")
+                .that(
+                        service.getRetries() >= 0 && service.getRetries() <= RETRIES_MAX,
+                        "service.retries",
+                        "the number of retries is " + service.getRetries(),
+                        "0–" + RETRIES_MAX)
+                .that(
+                        service.getRetryOnCount() == 0 || service.getRetries() > 0,
+                        "service.retryOn",
+                        "the service names failures to retry, but has no retries",
+                        "set retries to 1–" + RETRIES_MAX)
+                .each(
+                        "service.retryOn",
+                        service.getRetryOnCount(),
+                        i -> check.that(
+                                RETRY_ON.contains(service.getRetryOn(i)),
+                                "service.retryOn[" + i + "]",
+                                "unknown failure: " + Check.shown(service.getRetryOn(i)),
+                                "one of " + String.join(", ", RETRY_ON)))
+                .that(
+                        !service.getTransport().equals("tcp") || !(service.hasTimeout() || service.getRetries() > 0),
+                        "service.transport",
+                        "a tcp service has no calls that could time out or be retried",
+                        "leave out the timeout and the retries")
+                .that(
+                        !service.getTransport().equals("http") || !service.hasTls(),
+                        "service.tls",
+                        "http endpoints have no TLS",
+                        "use the transport https");
+        tls(service.getTls(), check);
+    }
+
+    private static boolean isTimeout(Duration timeout) {
+        long seconds = timeout.getSeconds();
+        int nanos = timeout.getNanos();
+        return seconds >= 0
+                && nanos >= (seconds == 0 ? NANOS_PER_MS : 0)
+                && nanos < 1_000 * NANOS_PER_MS
+                && (seconds < TIMEOUT_SECONDS_MAX || (seconds == TIMEOUT_SECONDS_MAX && nanos == 0));
+    }
+
+    private static void tls(ServiceTls tls, Check check) {
+        check.that(
+                        tls.getServerName().isEmpty()
+                                || HOST_NAME.matcher(tls.getServerName()).matches(),
+                        "service.tls.serverName",
+                        "not a host name: " + Check.shown(tls.getServerName()),
+                        "for example orders.example.org")
+                .texts("service.tls.subjectAltNames", tls.getSubjectAltNamesList())
+                .each(
+                        "service.tls.subjectAltNames",
+                        tls.getSubjectAltNamesCount(),
+                        i -> check.that(
+                                ALT_NAME.matcher(tls.getSubjectAltNames(i)).matches(),
+                                "service.tls.subjectAltNames[" + i + "]",
+                                "not a DNS name or a URI: " + Check.shown(tls.getSubjectAltNames(i)),
+                                "for example orders.example.org, or a SPIFFE ID"))
+                .text("service.tls.caFile", tls.getCaFile())
+                .that(
+                        tls.getCaFile().isEmpty()
+                                || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(),
+                        "service.tls.caFile",
+                        "not an absolute path: " + Check.shown(tls.getCaFile()),
+                        "for example /etc/ssl/certs/ca-certificates.crt; or leave it out, for the registry's CA")
+                .that(
+                        tls.getCaFile().isEmpty() || !tls.getServerName().isEmpty() || tls.getSubjectAltNamesCount() > 0,
+                        "service.tls.serverName",
+                        "without a name to verify, any certificate of these CAs would be accepted",
+                        "set serverName or subjectAltNames");
+    }
+}
