@@ -15,6 +15,7 @@ import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -23,10 +24,18 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.xbill.DNS.DClass;
+import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
+import org.xbill.DNS.Record;
+import org.xbill.DNS.Section;
+import org.xbill.DNS.Type;
 
 /** DNS as dig and the JDK's resolver see it. */
 @Timeout(120)
@@ -42,7 +51,7 @@ class DnsIT {
     static void start(@TempDir Path directory) throws Exception {
         region = new MemoryRegion(directory, "eu");
         dig = new Dig(TestPorts.find(1).getFirst());
-        region.start("dns.port=" + dig.port(), "dns.domain=mesh.test.");
+        region.start("dns.port=" + dig.port(), "dns.domain=mesh.test.", "dns.udp-bytes-max=4096");
         region.client
                 .clusters()
                 .create(
@@ -109,10 +118,16 @@ class DnsIT {
                         "0 1 80 orders.example.",
                         "1 1 82 0a000002.addr.mesh.test.");
         assertThat(dig.ask(way + "_split._tcp.service.mesh.test SRV"))
-                .contains("SRV 0 585 81", "SRV 0 65 86", six + " 5 IN AAAA 2001:db8::6");
+                .contains("SRV 0 64512 81", "SRV 0 7168 86", six + " 5 IN AAAA 2001:db8::6");
         assertThat(dig.answers(way + "v2.split.service.mesh.test SRV")).containsExactly("0 1 86 " + six);
         assertThat(dig.answers(way + "one.EU.peer.mesh.test")).containsExactly("10.0.0.1");
         assertThat(dig.answers(way + "named.peer.mesh.test")).containsExactly("orders.example.");
+        assertThat(dig.answers(way + "named.peer.mesh.test SRV")).containsExactly("0 1 80 orders.example.");
+        assertThat(dig.answers(way + "_grpc._tcp.named.peer.mesh.test SRV")).containsExactly("0 1 80 orders.example.");
+        assertThat(dig.answers(way + "_orders._tcp.best.mesh.test SRV"))
+                .hasSize(3)
+                .allMatch(record -> record.startsWith("0 "));
+        assertThat(dig.ask(way + "mesh.test NS")).contains("IN NS ns.mesh.test.", "ns.mesh.test. 5 IN A 127.0.0.1");
     }
 
     @ParameterizedTest
@@ -121,6 +136,12 @@ class DnsIT {
         "cordoned.peer.mesh.test, NOERROR, 1",
         "service.mesh.test, NOERROR, 1",
         ORDERS + " MX, NOERROR, 1",
+        "EU.peer.mesh.test, NOERROR, 1",
+        "_tcp.named.peer.mesh.test, NOERROR, 1",
+        "_http._tcp.named.peer.mesh.test SRV, NOERROR, 1",
+        "_tcp.best.mesh.test, NOERROR, 1",
+        "u.peer.mesh.test, NXDOMAIN, 1",
+        "_grpc._tcp.none.peer.mesh.test SRV, NXDOMAIN, 1",
         "none.service.mesh.test, NXDOMAIN, 1",
         "v3.split.service.mesh.test, NXDOMAIN, 1",
         "none.peer.mesh.test, NXDOMAIN, 1",
@@ -138,9 +159,53 @@ class DnsIT {
     @Test
     void largeService_isCutOnUdp_andWholeOnTcp_inAnotherOrderEachTime() throws Exception {
         String many = "many.service.mesh.test";
-        assertThat(dig.ask("+ignore +noedns " + many)).contains("flags: qr aa tc rd;", "ANSWER: 22,");
-        assertThat(dig.ask("+ignore +bufsize=4096 " + many)).contains(" tc ", "ANSWER: 45,");
+        assertThat(dig.ask("+ignore +noedns " + many)).contains("flags: qr aa tc rd;", "ANSWER: 29,");
+        assertThat(dig.ask("+ignore +bufsize=1232 " + many)).contains(" tc ", "ANSWER: 73,");
+        assertThat(dig.ask("+ignore +bufsize=4096 " + many)).contains("flags: qr aa rd;", "ANSWER: 90,");
+        assertThat(dig.ask("+ignore +bufsize=8192 " + many + " SRV")).contains(" tc ", "ANSWER: 89,");
         assertThat(dig.answers(many)).hasSize(90).isNotEqualTo(dig.answers(many));
+    }
+
+    @Test
+    void truncatedAnswer_hasTheSamePeersEachTime_andOthersForAnotherClient() throws Exception {
+        String question = "+ignore +noedns many.service.mesh.test SRV";
+        List<String> first = dig.answers(question);
+
+        assertThat(first).hasSize(10).containsExactlyInAnyOrderElementsOf(dig.answers(question));
+        assertThat(dig.answers("-b 127.0.0.2 " + question)).hasSize(10).anyMatch(record -> !first.contains(record));
+    }
+
+    @Test
+    void parentOfAPeersName_existsAsLongAsThePeer() throws Exception {
+        register(peer("a.b.gone", "gone", "10.0.0.9:1"));
+        dig.await("gone.peer.mesh.test", "status: NOERROR");
+
+        region.client.peers().deregister("a.b.gone", WHY);
+        dig.await("gone.peer.mesh.test", "status: NXDOMAIN");
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void wildcardHost_answersFromTheAddressThatWasAsked(@TempDir Path directory) throws Exception {
+        int port = TestPorts.find(1).getFirst();
+        byte[] query = Message.newQuery(Record.newRecord(Name.fromString("ns.mesh.internal."), Type.A, DClass.IN))
+                .toWire();
+        try (MemoryRegion other = new MemoryRegion(directory, "us");
+                DatagramSocket socket = new DatagramSocket(new InetSocketAddress("127.0.0.1", 0))) {
+            other.start("dns.port=" + port, "dns.host=0.0.0.0");
+            other.client.services().status("");
+            socket.setSoTimeout(60_000);
+            for (String host : List.of("127.0.0.2", "127.0.0.1", "127.0.0.2", "127.0.0.3")) {
+                socket.send(new DatagramPacket(query, query.length, new InetSocketAddress(host, port)));
+                DatagramPacket response = new DatagramPacket(new byte[512], 512);
+                socket.receive(response);
+
+                assertThat(response.getSocketAddress()).isEqualTo(new InetSocketAddress(host, port));
+                assertThat(new Message(response.getData()).getSection(Section.ANSWER))
+                        .extracting(Record::rdataToString)
+                        .containsExactly(host);
+            }
+        }
     }
 
     @Test

@@ -45,6 +45,15 @@ final class DiscoverySettings {
                             "How long resolvers may cache an answer, including a negative one.")
                     .zero("no caching"),
             Setting.number(
+                            "dns.udp-bytes-max",
+                            "bytes",
+                            8_192,
+                            512,
+                            16_384,
+                            "Largest response over UDP, for a client that advertises at least this size with EDNS.")
+                    .hazard("above 1232: some networks drop fragments, and a query with a forged source address"
+                            + " causes more traffic"),
+            Setting.number(
                             "dns.stale-ms-max",
                             "ms",
                             DAY_MS,
@@ -71,6 +80,7 @@ final class DiscoverySettings {
                         port,
                         domain,
                         values.number("dns.ttl-seconds"),
+                        (int) values.number("dns.udp-bytes-max"),
                         values.number("dns.stale-ms-max"));
     }
 }

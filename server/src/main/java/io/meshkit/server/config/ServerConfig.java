@@ -189,7 +189,7 @@ public record ServerConfig(
 
     public record Xds(long streamsMax, long staleMsMax) {}
 
-    public record Dns(String host, int port, String domain, long ttlSeconds, long staleMsMax) {}
+    public record Dns(String host, int port, String domain, long ttlSeconds, int udpBytesMax, long staleMsMax) {}
 
     public record Log(String level, Path directory, long fileBytesMax, int filesMax) {}
 

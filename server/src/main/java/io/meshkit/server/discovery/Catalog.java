@@ -3,6 +3,8 @@ package io.meshkit.server.discovery;
 import static io.meshkit.domain.records.PeerKind.PEER;
 import static io.meshkit.domain.records.ServiceKind.SERVICE;
 
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.services.ClusterOrder;
 import io.meshkit.domain.services.Instance;
@@ -36,6 +38,9 @@ public final class Catalog {
     private final NavigableMap<String, Peer> peers =
             new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder()));
 
+    /** What follows each dot in the ids of peers, in lower case. */
+    private final Multiset<String> idSuffixes = ConcurrentHashMultiset.create();
+
     private final Map<String, Resolution> resolved = new ConcurrentSkipListMap<>();
     private final Map<String, Members> records = new HashMap<>();
     private final Map<String, Members> roles = new HashMap<>();
@@ -67,6 +72,11 @@ public final class Catalog {
     public List<Peer> peers(String id) {
         return List.copyOf(peers.subMap(id.toUpperCase(Locale.ROOT), true, id.toLowerCase(Locale.ROOT), true)
                 .values());
+    }
+
+    /** Whether the id of some peer ends in a dot and this, which is in lower case. */
+    public boolean hasPeersBelow(String suffix) {
+        return idSuffixes.contains(suffix);
     }
 
     /** Of the state that it last read. */
@@ -110,6 +120,9 @@ public final class Catalog {
                                 .setMeta(RecordMeta.newBuilder()
                                         .putAllLabels(peer.getMeta().getLabelsMap()))
                                 .build());
+        if ((before == null) != (peer == null)) {
+            countSuffixes(id, peer != null);
+        }
         Stream.of(before, peer)
                 .filter(Objects::nonNull)
                 .map(Peer::getRole)
@@ -129,6 +142,17 @@ public final class Catalog {
                 changed.add(name);
             }
         });
+    }
+
+    private void countSuffixes(String id, boolean added) {
+        for (int dot = id.indexOf('.'); dot >= 0; dot = id.indexOf('.', dot + 1)) {
+            String suffix = id.substring(dot + 1).toLowerCase(Locale.ROOT);
+            if (added) {
+                idSuffixes.add(suffix);
+            } else {
+                idSuffixes.remove(suffix);
+            }
+        }
     }
 
     private void putRecord(Service record) {

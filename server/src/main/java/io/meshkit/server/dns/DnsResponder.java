@@ -2,11 +2,15 @@ package io.meshkit.server.dns;
 
 import com.codahale.metrics.MetricRegistry;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -15,6 +19,7 @@ import org.xbill.DNS.DClass;
 import org.xbill.DNS.Flags;
 import org.xbill.DNS.Header;
 import org.xbill.DNS.Message;
+import org.xbill.DNS.Name;
 import org.xbill.DNS.OPTRecord;
 import org.xbill.DNS.Opcode;
 import org.xbill.DNS.Rcode;
@@ -28,22 +33,26 @@ final class DnsResponder {
     private static final Logger LOG = LoggerFactory.getLogger(DnsResponder.class);
     private static final int UDP_BYTES_PLAIN = 512;
 
-    /** With EDNS; passes nearly every network unfragmented. */
-    private static final int UDP_BYTES_MAX = 1_232;
+    private static final int OPT_BYTES = 11;
+
+    /** What the server advertises with EDNS; passes nearly every network unfragmented. */
+    private static final int QUERY_BYTES_MAX = 1_232;
 
     private final MeshZone zone;
+    private final int udpBytesMax;
     private final BooleanSupplier current;
     private final MetricRegistry metrics;
 
     /** @param current whether the zone may be given out */
-    DnsResponder(MeshZone zone, BooleanSupplier current, MetricRegistry metrics) {
+    DnsResponder(MeshZone zone, int udpBytesMax, BooleanSupplier current, MetricRegistry metrics) {
+        this.udpBytesMax = udpBytesMax;
         this.zone = zone;
         this.current = current;
         this.metrics = metrics;
     }
 
     /** Empty for what is no query: two servers would answer each other forever. */
-    Optional<byte[]> respond(byte[] wire, boolean udp) {
+    Optional<byte[]> respond(byte[] wire, boolean udp, InetAddress client, InetAddress server) {
         Header asked;
         try {
             asked = new Header(wire);
@@ -61,17 +70,20 @@ final class DnsResponder {
             header.setFlag(Flags.RD);
         }
         Message query = parse(wire);
-        int code = query == null ? Rcode.FORMERR : answer(query, response);
-        header.setRcode(code & 0xF);
         OPTRecord edns = query == null ? null : query.getOPT();
+        int udpBytes = edns == null ? UDP_BYTES_PLAIN : Math.clamp(edns.getPayloadSize(), UDP_BYTES_PLAIN, udpBytesMax);
+        int bytesMax = udp ? udpBytes : Message.MAXLENGTH;
+        int code = query == null
+                ? Rcode.FORMERR
+                : answer(query, client, server, response, bytesMax - (edns == null ? 0 : OPT_BYTES));
+        header.setRcode(code & 0xF);
         if (edns != null) {
-            response.addRecord(new OPTRecord(UDP_BYTES_MAX, code >> 4, 0), Section.ADDITIONAL);
+            response.addRecord(new OPTRecord(QUERY_BYTES_MAX, code >> 4, 0), Section.ADDITIONAL);
         }
         metrics.counter("meshkit_dns_queries_total{code=\"" + Rcode.string(code) + "\"}")
                 .inc();
-        int udpBytes =
-                edns == null ? UDP_BYTES_PLAIN : Math.clamp(edns.getPayloadSize(), UDP_BYTES_PLAIN, UDP_BYTES_MAX);
-        return Optional.of(fit(response, udp ? udpBytes : Message.MAXLENGTH));
+        // Leaves out the additional records that do not fit.
+        return Optional.of(response.toWire(bytesMax));
     }
 
     private static @Nullable Message parse(byte[] wire) {
@@ -82,7 +94,7 @@ final class DnsResponder {
         }
     }
 
-    private int answer(Message query, Message response) {
+    private int answer(Message query, InetAddress client, InetAddress server, Message response, int bytesMax) {
         if (query.getHeader().getOpcode() != Opcode.QUERY) {
             return Rcode.NOTIMP;
         }
@@ -98,47 +110,60 @@ final class DnsResponder {
             return Rcode.REFUSED;
         }
         try {
-            return current.getAsBoolean() ? lookUp(question, response) : Rcode.SERVFAIL;
+            return current.getAsBoolean()
+                    ? lookUp(new Question(question.getName(), question.getType(), client, server), response, bytesMax)
+                    : Rcode.SERVFAIL;
         } catch (RuntimeException e) {
             LOG.error("failed to answer DNS query {}", question, e);
             return Rcode.SERVFAIL;
         }
     }
 
-    private int lookUp(Record question, Message response) {
-        Optional<List<Record>> found = zone.find(question.getName(), question.getType());
-        List<Record> answers = found.orElse(List.of());
+    private int lookUp(Question question, Message response, int bytesMax) {
+        Optional<Answer> found = zone.find(question);
+        Answer answer = found.orElse(Answer.EMPTY);
         response.getHeader().setFlag(Flags.AA);
+        if (answer.size() == 0) {
+            response.addRecord(zone.authority(), Section.AUTHORITY);
+            return found.isPresent() ? Rcode.NOERROR : Rcode.NXDOMAIN;
+        }
+        List<Record> records = new ArrayList<>(fit(answer, response, bytesMax));
         Set<Record> addresses = new LinkedHashSet<>();
-        for (Record answer : answers) {
-            response.addRecord(answer, Section.ANSWER);
-            if (answer instanceof SRVRecord target && zone.contains(target.getTarget())) {
-                zone.find(target.getTarget(), Type.A).ifPresent(addresses::addAll);
-                zone.find(target.getTarget(), Type.AAAA).ifPresent(addresses::addAll);
+        for (Record record : records) {
+            Name target = record.getAdditionalName();
+            if (target != null && zone.contains(target)) {
+                zone.find(question.about(target, Type.A)).map(Answer::all).ifPresent(addresses::addAll);
+                zone.find(question.about(target, Type.AAAA)).map(Answer::all).ifPresent(addresses::addAll);
             }
         }
+        // Many clients use only the first record.
+        Collections.shuffle(records, ThreadLocalRandom.current());
+        records.sort(Comparator.comparingInt(record -> record instanceof SRVRecord srv ? srv.getPriority() : 0));
+        setAnswers(response, records);
         addresses.forEach(address -> response.addRecord(address, Section.ADDITIONAL));
-        if (answers.isEmpty()) {
-            response.addRecord(zone.authority(), Section.AUTHORITY);
-        }
-        return found.isPresent() ? Rcode.NOERROR : Rcode.NXDOMAIN;
+        return Rcode.NOERROR;
     }
 
-    /** A truncated response keeps some answers, for resolvers that do not ask again by TCP. */
-    private static byte[] fit(Message response, int bytesMax) {
-        List<Record> answers = List.copyOf(response.getSection(Section.ANSWER));
-        byte[] wire = response.toWire(bytesMax);
-        while (!answers.isEmpty() && answerCount(wire) == 0) {
-            answers = answers.subList(0, answers.size() / 2);
+    /** As many records as fit. A truncated response keeps them, for resolvers that do not ask again by TCP. */
+    private static List<Record> fit(Answer answer, Message response, int bytesMax) {
+        int fits = 0;
+        int tooMany = answer.size() + 1;
+        for (int count = answer.size(); count > fits; count = (fits + tooMany) / 2) {
+            setAnswers(response, answer.first().apply(count));
+            if (response.toWire().length <= bytesMax) {
+                fits = count;
+            } else {
+                tooMany = count;
+            }
+        }
+        if (fits < answer.size()) {
             response.getHeader().setFlag(Flags.TC);
-            response.removeAllRecords(Section.ANSWER);
-            answers.forEach(answer -> response.addRecord(answer, Section.ANSWER));
-            wire = response.toWire(bytesMax);
         }
-        return wire;
+        return answer.first().apply(fits);
     }
 
-    private static int answerCount(byte[] wire) {
-        return ByteBuffer.wrap(wire).getChar(6);
+    private static void setAnswers(Message response, List<Record> records) {
+        response.removeAllRecords(Section.ANSWER);
+        records.forEach(record -> response.addRecord(record, Section.ANSWER));
     }
 }

@@ -4,13 +4,13 @@ import com.codahale.metrics.MetricRegistry;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.Freshness;
-import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
@@ -25,8 +25,9 @@ import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.http.ConnectionLimit;
 import io.omnirelay.transport.http.EventLoops;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.util.List;
+import java.net.SocketAddress;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +41,10 @@ public final class DnsServer implements AutoCloseable {
 
     private final EventLoops loops = new EventLoops();
     private final DnsResponder responder;
+    private final UdpSockets udp;
 
-    private DnsServer(DnsResponder responder) {
+    private DnsServer(InetSocketAddress address, DnsResponder responder) {
+        this.udp = new UdpSockets(loops, address, new Datagrams());
         this.responder = responder;
     }
 
@@ -49,27 +52,25 @@ public final class DnsServer implements AutoCloseable {
     public static DnsServer start(
             ServerConfig.Dns config, int connectionsMax, Catalog catalog, Freshness freshness, MetricRegistry metrics)
             throws IOException {
-        DnsServer server = new DnsServer(new DnsResponder(
-                new MeshZone(catalog, config.domain(), config.ttlSeconds()),
-                () -> freshness.isWithin(config.staleMsMax()),
-                metrics));
         InetSocketAddress address = new InetSocketAddress(config.host(), config.port());
-        for (ChannelFuture bound :
-                List.of(server.udp().bind(address), server.tcp(connectionsMax).bind(address))) {
-            if (!bound.awaitUninterruptibly().isSuccess()) {
-                server.close();
-                throw new BindFailedException("dns", config.host(), config.port(), bound.cause());
-            }
+        DnsServer server = new DnsServer(
+                address,
+                new DnsResponder(
+                        new MeshZone(catalog, config.domain(), config.ttlSeconds()),
+                        config.udpBytesMax(),
+                        () -> freshness.isWithin(config.staleMsMax()),
+                        metrics));
+        // TCP first: the UDP sockets can share their port, so they would not notice another node on it.
+        ChannelFuture bound = server.tcp(connectionsMax).bind(address).awaitUninterruptibly();
+        if (bound.isSuccess()) {
+            bound = server.udp.bind();
+        }
+        if (!bound.isSuccess()) {
+            server.close();
+            throw new BindFailedException("dns", config.host(), config.port(), bound.cause());
         }
         LOG.info("serving DNS for {} on {}:{}", config.domain(), config.host(), config.port());
         return server;
-    }
-
-    private Bootstrap udp() {
-        return new Bootstrap()
-                .group(loops.workers())
-                .channel(loops.datagramType())
-                .handler(new Datagrams());
     }
 
     private ServerBootstrap tcp(int connectionsMax) {
@@ -93,18 +94,26 @@ public final class DnsServer implements AutoCloseable {
                 });
     }
 
-    private Optional<ByteBuf> respond(ChannelHandlerContext context, ByteBuf query, boolean udp) {
+    private Optional<ByteBuf> respond(
+            ChannelHandlerContext context, ByteBuf query, boolean isUdp, SocketAddress client, SocketAddress server) {
         return context.channel().isWritable()
-                ? responder.respond(ByteBufUtil.getBytes(query), udp).map(Unpooled::wrappedBuffer)
+                ? responder
+                        .respond(ByteBufUtil.getBytes(query), isUdp, ip(client), ip(server))
+                        .map(Unpooled::wrappedBuffer)
                 : Optional.empty();
     }
 
+    private static InetAddress ip(SocketAddress address) {
+        return ((InetSocketAddress) address).getAddress();
+    }
+
+    @ChannelHandler.Sharable
     private final class Datagrams extends SimpleChannelInboundHandler<DatagramPacket> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramPacket query) {
-            respond(context, query.content(), true)
+            respond(context, query.content(), true, query.sender(), query.recipient())
                     .map(response -> new DatagramPacket(response, query.sender()))
-                    .ifPresent(context::writeAndFlush);
+                    .ifPresent(response -> udp.send(context.channel(), ip(query.recipient()), response));
         }
 
         @Override
@@ -117,7 +126,9 @@ public final class DnsServer implements AutoCloseable {
     private final class Frames extends SimpleChannelInboundHandler<ByteBuf> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, ByteBuf query) {
-            respond(context, query, false).ifPresentOrElse(context::writeAndFlush, context::close);
+            Channel channel = context.channel();
+            respond(context, query, false, channel.remoteAddress(), channel.localAddress())
+                    .ifPresentOrElse(context::writeAndFlush, context::close);
         }
 
         @Override

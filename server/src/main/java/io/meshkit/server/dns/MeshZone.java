@@ -2,25 +2,23 @@ package io.meshkit.server.dns;
 
 import io.meshkit.domain.services.HostPort;
 import io.meshkit.domain.services.Instance;
-import io.meshkit.domain.services.Place;
 import io.meshkit.domain.services.Resolution;
 import io.meshkit.server.discovery.Catalog;
+import io.meshkit.server.dns.Targets.Target;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
 import java.net.InetAddress;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.xbill.DNS.CNAMERecord;
 import org.xbill.DNS.DClass;
+import org.xbill.DNS.NSRecord;
 import org.xbill.DNS.Name;
 import org.xbill.DNS.Record;
 import org.xbill.DNS.SOARecord;
@@ -29,22 +27,23 @@ import org.xbill.DNS.Type;
 
 /** The records below the domain, made from the catalog for each question. Thread: any number. */
 final class MeshZone {
-    /** Of a larger service, each answer has a random part. */
+    /** Of a larger service, each client gets a part. */
     private static final int RECORDS_MAX = 100;
 
-    /** A subset's weight is shared by its instances; times this, it still fits 16 bits. */
-    private static final int WEIGHT_SCALE = 65;
-
+    private static final String TCP = "_tcp";
+    private static final String UDP = "_udp";
     private static final Pattern HEX_ADDRESS = Pattern.compile("[0-9a-f]{8}|[0-9a-f]{32}");
-    private static final Optional<List<Record>> NO_DATA = Optional.of(List.of());
+    private static final Optional<Answer> NO_DATA = Optional.of(Answer.EMPTY);
 
     private final Catalog catalog;
     private final Name domain;
+    private final Name nameServer;
     private final long ttl;
 
     MeshZone(Catalog catalog, String domain, long ttlSeconds) {
         this.catalog = catalog;
         this.domain = absolute(domain);
+        this.nameServer = absolute("ns." + domain);
         this.ttl = ttlSeconds;
     }
 
@@ -58,7 +57,7 @@ final class MeshZone {
                 domain,
                 DClass.IN,
                 ttl,
-                domain,
+                nameServer,
                 absolute("hostmaster." + domain),
                 catalog.revision() & 0xFFFF_FFFFL,
                 3_600,
@@ -68,26 +67,49 @@ final class MeshZone {
     }
 
     /** Empty: there is no such name. Names with others below them exist, or resolvers would not ask for those. */
-    Optional<List<Record>> find(Name name, int type) {
+    Optional<Answer> find(Question question) {
+        Name name = question.name();
         List<String> labels = IntStream.range(0, name.labels() - domain.labels())
                 .mapToObj(i -> name.getLabelString(i).toLowerCase(Locale.ROOT))
                 .toList();
         if (labels.isEmpty()) {
-            return type == Type.SOA ? Optional.of(List.of(authority())) : NO_DATA;
+            return Optional.of(apex(question));
         }
         List<String> below = labels.subList(0, labels.size() - 1);
         return switch (labels.getLast()) {
-            case "service" -> below.isEmpty() || below.equals(List.of("_tcp")) ? NO_DATA : service(name, type, below);
-            case "peer" -> below.isEmpty() ? NO_DATA : peer(name, type, String.join(".", below));
-            case "addr" -> below.isEmpty() ? NO_DATA : literal(name, type, String.join(".", below));
+            case "service" -> service(question, below, false);
+            case "best" -> service(question, below, true);
+            case "peer" -> below.isEmpty() ? NO_DATA : peer(question, below);
+            case "addr" -> below.isEmpty() ? NO_DATA : literal(question, String.join(".", below));
+            case "ns" -> below.isEmpty() ? Optional.of(nameServer(question)) : Optional.empty();
             default -> Optional.empty();
         };
     }
 
-    /** @param labels NAME, or SUBSET and NAME, or _NAME and _tcp */
-    private Optional<List<Record>> service(Name name, int type, List<String> labels) {
-        boolean underscored =
-                labels.getLast().equals("_tcp") && labels.getFirst().startsWith("_");
+    private Answer apex(Question question) {
+        return switch (question.type()) {
+            case Type.SOA -> Answer.of(List.of(authority()));
+            case Type.NS -> Answer.of(List.of(new NSRecord(question.name(), DClass.IN, ttl, nameServer)));
+            default -> Answer.EMPTY;
+        };
+    }
+
+    /** A node does not know which other nodes serve DNS, so it names the address at which it was reached. */
+    private Answer nameServer(Question question) {
+        return question.server().isAnyLocalAddress()
+                ? Answer.EMPTY
+                : Answer.of(address(question, question.server().getAddress()).toList());
+    }
+
+    /**
+     * @param labels NAME, or SUBSET and NAME, or _NAME and _tcp
+     * @param bestOnly whether SRV records are limited to the highest priority, as address records always are
+     */
+    private Optional<Answer> service(Question question, List<String> labels, boolean bestOnly) {
+        if (labels.isEmpty() || labels.equals(List.of(TCP))) {
+            return NO_DATA;
+        }
+        boolean underscored = labels.getLast().equals(TCP) && labels.getFirst().startsWith("_");
         Resolution service = catalog.service(underscored ? labels.getFirst().substring(1) : labels.getLast());
         boolean ofSubset = labels.size() == 2 && !underscored;
         if (service == null
@@ -100,74 +122,80 @@ final class MeshZone {
                 : service.subsets().stream()
                         .filter(subset -> service.weight(subset) > 0)
                         .toList();
-        return Optional.of(
-                type == Type.SRV
-                        ? targets(name, service, subsets)
-                        : addresses(name, type, subsets.stream().flatMap(subset -> best(service, subset))));
+        boolean srv = question.type() == Type.SRV;
+        Stream<Target> targets = Targets.of(service, subsets, each -> srv || each.hasIp(), question.client()).stream()
+                .filter(target -> target.priority() == 0 || (srv && !bestOnly));
+        return Optional.of(srv ? targets(question, targets) : addresses(question, targets.map(Target::address)));
     }
 
-    /** An address record has no priority, so only the best are given out. */
-    private static Stream<HostPort> best(Resolution service, String subset) {
-        List<Instance> withIp =
-                service.serving(subset).stream().filter(Instance::hasIp).toList();
-        return service.priorities(withIp, Place.UNKNOWN).stream()
-                .limit(1)
-                .flatMap(List::stream)
-                .map(Instance::target);
+    private Answer targets(Question question, Stream<Target> ordered) {
+        List<Target> targets = ordered.limit(RECORDS_MAX).toList();
+        return new Answer(targets.size(), count -> {
+            int[] weights = Targets.weights(targets.subList(0, count));
+            return IntStream.range(0, count)
+                    .<Record>mapToObj(i -> new SRVRecord(
+                            question.name(),
+                            DClass.IN,
+                            ttl,
+                            targets.get(i).priority(),
+                            weights[i],
+                            targets.get(i).address().port(),
+                            host(targets.get(i).address())))
+                    .toList();
+        });
     }
 
-    private record Target(HostPort address, int priority, int weight) {}
-
-    private List<Record> targets(Name name, Resolution service, List<String> subsets) {
-        List<Target> targets = new ArrayList<>();
-        for (String subset : subsets) {
-            List<List<Instance>> priorities = service.priorities(service.serving(subset), Place.UNKNOWN);
-            for (int priority = 0; priority < priorities.size(); priority++) {
-                List<Instance> equals = priorities.get(priority);
-                int weight =
-                        subsets.size() == 1 ? 1 : Math.ceilDiv(service.weight(subset) * WEIGHT_SCALE, equals.size());
-                for (Instance instance : equals) {
-                    targets.add(new Target(instance.target(), priority, weight));
-                }
-            }
-        }
-        return targets(name, targets.stream());
-    }
-
-    private List<Record> targets(Name name, Stream<Target> targets) {
-        return shuffled(targets)
-                .sorted(Comparator.comparingInt(Target::priority))
-                .limit(RECORDS_MAX)
-                .<Record>map(target -> new SRVRecord(
-                        name,
-                        DClass.IN,
-                        ttl,
-                        target.priority(),
-                        target.weight(),
-                        target.address().port(),
-                        host(target.address())))
-                .toList();
-    }
-
-    private Optional<List<Record>> peer(Name name, int type, String id) {
+    /** @param labels ID, or _TRANSPORT, _tcp and ID; an id can have dots, but does not start with an underscore */
+    private Optional<Answer> peer(Question question, List<String> labels) {
+        String id = String.join(".", labels);
         List<Peer> peers = catalog.peers(id);
-        if (peers.isEmpty()) {
+        if (!peers.isEmpty()) {
+            return Optional.of(records(question, endpoints(peers, endpoint -> true)));
+        }
+        return endpoint(question, labels).or(() -> catalog.hasPeersBelow(id) ? NO_DATA : Optional.empty());
+    }
+
+    private Answer records(Question question, List<HostPort> endpoints) {
+        if (question.type() == Type.SRV) {
+            return targets(question, endpoints.stream().map(address -> new Target(address, "", 1, 0, 0)));
+        }
+        if (!endpoints.isEmpty() && endpoints.stream().noneMatch(HostPort::isIp)) {
+            return Answer.of(List.of(new CNAMERecord(question.name(), DClass.IN, ttl, host(endpoints.getFirst()))));
+        }
+        return addresses(question, endpoints.stream().filter(HostPort::isIp));
+    }
+
+    /** These names are never a CNAME, which a caching resolver would follow for SRV records too. */
+    private Optional<Answer> endpoint(Question question, List<String> labels) {
+        int protocol = labels.size() > 2 && labels.getFirst().startsWith("_") && isProtocol(labels.get(1)) ? 1 : 0;
+        List<Peer> peers = catalog.peers(String.join(".", labels.subList(protocol + 1, labels.size())));
+        if (peers.isEmpty() || !isProtocol(labels.get(protocol))) {
             return Optional.empty();
         }
-        List<HostPort> endpoints = peers.stream()
+        if (protocol == 0 || question.type() != Type.SRV) {
+            return NO_DATA;
+        }
+        return Optional.of(records(
+                question,
+                endpoints(
+                        peers,
+                        endpoint -> labels.getFirst().equals("_" + endpoint.getTransport())
+                                && labels.get(1).equals(endpoint.getTransport().equals("http3") ? UDP : TCP))));
+    }
+
+    private static boolean isProtocol(String label) {
+        return label.equals(TCP) || label.equals(UDP);
+    }
+
+    private static List<HostPort> endpoints(List<Peer> peers, Predicate<PeerEndpoint> wanted) {
+        return peers.stream()
                 .filter(peer -> Instance.absence(peer).isEmpty())
                 .flatMap(peer -> peer.getEndpointsList().stream())
+                .filter(wanted)
                 .map(endpoint -> HostPort.of(endpoint.getAddress()))
                 .filter(address -> address.kind() != HostPort.Kind.UNUSABLE)
                 .distinct()
                 .toList();
-        if (!endpoints.isEmpty() && endpoints.stream().noneMatch(HostPort::isIp)) {
-            return Optional.of(List.of(new CNAMERecord(name, DClass.IN, ttl, host(endpoints.getFirst()))));
-        }
-        return Optional.of(
-                type == Type.SRV
-                        ? targets(name, endpoints.stream().map(address -> new Target(address, 0, 1)))
-                        : addresses(name, type, endpoints.stream().filter(HostPort::isIp)));
     }
 
     /** The target of an SRV record must be a name, and not every peer's id can be one. */
@@ -180,30 +208,26 @@ final class MeshZone {
                         : address.host());
     }
 
-    private Optional<List<Record>> literal(Name name, int type, String hex) {
+    private Optional<Answer> literal(Question question, String hex) {
         return HEX_ADDRESS.matcher(hex).matches()
-                ? Optional.of(address(name, type, HexFormat.of().parseHex(hex)).toList())
+                ? Optional.of(Answer.of(
+                        address(question, HexFormat.of().parseHex(hex)).toList()))
                 : Optional.empty();
     }
 
-    private List<Record> addresses(Name name, int type, Stream<HostPort> ips) {
-        return shuffled(ips.map(HostPort::host).distinct())
-                .flatMap(ip -> address(name, type, InetAddress.ofLiteral(ip).getAddress()))
+    private Answer addresses(Question question, Stream<HostPort> ips) {
+        return Answer.of(ips.map(HostPort::host)
+                .distinct()
+                .flatMap(ip -> address(question, InetAddress.ofLiteral(ip).getAddress()))
                 .limit(RECORDS_MAX)
-                .toList();
+                .toList());
     }
 
     /** Its record, if that is of the type. */
-    private Stream<Record> address(Name name, int type, byte[] ip) {
-        return type == (ip.length == 4 ? Type.A : Type.AAAA)
-                ? Stream.of(Record.newRecord(name, type, DClass.IN, ttl, ip))
+    private Stream<Record> address(Question question, byte[] ip) {
+        return question.type() == (ip.length == 4 ? Type.A : Type.AAAA)
+                ? Stream.of(Record.newRecord(question.name(), question.type(), DClass.IN, ttl, ip))
                 : Stream.of();
-    }
-
-    private static <T> Stream<T> shuffled(Stream<T> all) {
-        List<T> list = all.collect(Collectors.toCollection(ArrayList::new));
-        Collections.shuffle(list, ThreadLocalRandom.current());
-        return list.stream();
     }
 
     private static Name absolute(String checked) {

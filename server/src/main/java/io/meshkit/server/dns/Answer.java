@@ -1,0 +1,22 @@
+package io.meshkit.server.dns;
+
+import java.util.List;
+import java.util.function.IntFunction;
+import org.xbill.DNS.Record;
+
+/**
+ * The records of a name, of which a response may have room for only some.
+ *
+ * @param first returns the given number of records, at most {@code size}; always the same ones for the same number
+ */
+record Answer(int size, IntFunction<List<Record>> first) {
+    static final Answer EMPTY = of(List.of());
+
+    static Answer of(List<Record> records) {
+        return new Answer(records.size(), count -> records.subList(0, count));
+    }
+
+    List<Record> all() {
+        return first.apply(size);
+    }
+}

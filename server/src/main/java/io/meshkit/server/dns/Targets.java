@@ -1,0 +1,100 @@
+package io.meshkit.server.dns;
+
+import com.google.common.hash.Hashing;
+import io.meshkit.domain.services.HostPort;
+import io.meshkit.domain.services.Instance;
+import io.meshkit.domain.services.Place;
+import io.meshkit.domain.services.Resolution;
+import java.net.InetAddress;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.DoubleSummaryStatistics;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+
+/**
+ * Chooses and weighs the peers of a service for one client.
+ *
+ * <p>A load balancer removes the servers that an answer lacks, so an answer that cannot hold all peers must hold the same
+ * ones each time, and on every node. Rendezvous hashing does that, and still gives other clients other peers.
+ */
+final class Targets {
+    private static final int WEIGHT_MAX = 65_535;
+
+    /** HAProxy divides a weight by this, and rounds up. */
+    private static final int WEIGHT_STEP = 256;
+
+    private Targets() {}
+
+    /** @param rank among the peers of the same subset and priority, from 0 */
+    record Target(HostPort address, String subset, int subsetWeight, int priority, int rank) {}
+
+    private record Group(String subset, int priority) {
+        static Group of(Target target) {
+            return new Group(target.subset(), target.priority());
+        }
+    }
+
+    private record Hashed(HostPort address, long hash) {}
+
+    /** The peers by priority. Within one priority the subsets take turns, so that any prefix has all of them. */
+    static List<Target> of(Resolution service, List<String> subsets, Predicate<Instance> usable, InetAddress client) {
+        byte[] seed = client.getAddress();
+        List<Target> targets = new ArrayList<>();
+        for (String subset : subsets) {
+            List<List<Instance>> priorities = service.priorities(
+                    service.serving(subset).stream().filter(usable).toList(), Place.UNKNOWN);
+            int weight = subsets.size() == 1 ? 1 : service.weight(subset);
+            for (int priority = 0; priority < priorities.size(); priority++) {
+                List<Hashed> equals = priorities.get(priority).stream()
+                        .map(instance -> new Hashed(instance.target(), hash(seed, instance.target())))
+                        .sorted(Comparator.comparingLong(Hashed::hash))
+                        .toList();
+                for (int rank = 0; rank < equals.size(); rank++) {
+                    targets.add(new Target(equals.get(rank).address(), subset, weight, priority, rank));
+                }
+            }
+        }
+        targets.sort(Comparator.comparingInt(Target::priority).thenComparingInt(Target::rank));
+        return targets;
+    }
+
+    private static long hash(byte[] seed, HostPort address) {
+        return Hashing.murmur3_128()
+                .newHasher()
+                .putBytes(seed)
+                .putUnencodedChars(address.host())
+                .putInt(address.port())
+                .hash()
+                .asLong();
+    }
+
+    /**
+     * The SRV weights, in the order of the targets. A subset's weight is shared by those of its peers that are among
+     * them. The weights use as much of their range as they can while the smallest is a multiple of HAProxy's step.
+     */
+    static int[] weights(List<Target> targets) {
+        if (targets.stream().map(Target::subset).distinct().count() <= 1) {
+            return targets.stream().mapToInt(target -> 1).toArray();
+        }
+        Map<Group, Long> sizes = targets.stream().collect(Collectors.groupingBy(Group::of, Collectors.counting()));
+        ToDoubleFunction<Target> share =
+                target -> (double) target.subsetWeight() / sizes.getOrDefault(Group.of(target), 1L);
+        Map<Integer, DoubleSummaryStatistics> shares =
+                targets.stream().collect(Collectors.groupingBy(Target::priority, Collectors.summarizingDouble(share)));
+        return targets.stream()
+                .mapToInt(target ->
+                        weight(share.applyAsDouble(target), Objects.requireNonNull(shares.get(target.priority()))))
+                .toArray();
+    }
+
+    private static int weight(double share, DoubleSummaryStatistics all) {
+        double smallest = WEIGHT_MAX * all.getMin() / all.getMax();
+        double rounded = smallest < WEIGHT_STEP ? smallest : Math.floor(smallest / WEIGHT_STEP) * WEIGHT_STEP;
+        return Math.clamp(Math.round(rounded * share / all.getMin()), 1, WEIGHT_MAX);
+    }
+}

@@ -1,0 +1,101 @@
+package io.meshkit.server.dns;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollDatagramChannel;
+import io.netty.channel.socket.DatagramPacket;
+import io.omnirelay.transport.http.EventLoops;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The UDP sockets of the DNS port.
+ *
+ * <p>A client ignores a response from another address than the one that it asked (RFC 2181, 4.1). A socket on the wildcard
+ * address sends from whichever address the route suggests, and Netty cannot choose another. So each local address gets a
+ * socket of its own: those of the interfaces at the start, and on Linux any other IPv4 address with its first query.
+ * Thread: any number.
+ */
+final class UdpSockets {
+    private static final Logger LOG = LoggerFactory.getLogger(UdpSockets.class);
+
+    /** For the addresses of interfaces, and as many again for those that are asked later. */
+    private static final int SOCKETS_MAX = 32;
+
+    private final Bootstrap bootstrap;
+    private final InetSocketAddress address;
+    private final Map<InetAddress, ChannelFuture> byAddress = new HashMap<>();
+
+    /** @param handler is shared by all sockets */
+    UdpSockets(EventLoops loops, InetSocketAddress address, ChannelHandler handler) {
+        this.address = address;
+        this.bootstrap = new Bootstrap()
+                .group(loops.workers())
+                .channel(loops.datagramType())
+                .handler(handler);
+        if (isWildcard() && loops.datagramType() == EpollDatagramChannel.class) {
+            // Unlike SO_REUSEADDR, this shares the port with no other user.
+            bootstrap.option(EpollChannelOption.SO_REUSEPORT, true).option(EpollChannelOption.IP_RECVORIGDSTADDR, true);
+        } else if (isWildcard()) {
+            bootstrap.option(ChannelOption.SO_REUSEADDR, true);
+        }
+    }
+
+    private boolean isWildcard() {
+        return !address.isUnresolved() && address.getAddress().isAnyLocalAddress();
+    }
+
+    ChannelFuture bind() {
+        ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
+        if (bound.isSuccess() && isWildcard()) {
+            boolean ipv6 = ((InetSocketAddress) bound.channel().localAddress()).getAddress() instanceof Inet6Address;
+            try {
+                NetworkInterface.networkInterfaces()
+                        .flatMap(NetworkInterface::inetAddresses)
+                        .filter(local -> !local.isLinkLocalAddress() && (ipv6 || local instanceof Inet4Address))
+                        .limit(SOCKETS_MAX)
+                        .map(this::socket)
+                        .filter(Objects::nonNull)
+                        .forEach(ChannelFuture::awaitUninterruptibly);
+            } catch (SocketException e) {
+                LOG.warn(
+                        "failed to list the addresses of this machine; DNS responses may come from another address", e);
+            }
+        }
+        return bound;
+    }
+
+    /** Sends the response from the address at which the query arrived. */
+    void send(Channel receiver, InetAddress asked, DatagramPacket response) {
+        ChannelFuture own = isWildcard() && !asked.isAnyLocalAddress() ? socket(asked) : null;
+        if (own == null) {
+            var unused = receiver.writeAndFlush(response);
+        } else {
+            var unused =
+                    own.addListener(bound -> (bound.isSuccess() ? own.channel() : receiver).writeAndFlush(response));
+        }
+    }
+
+    private synchronized @Nullable ChannelFuture socket(InetAddress local) {
+        ChannelFuture socket = byAddress.get(local);
+        if (socket == null && byAddress.size() < 2 * SOCKETS_MAX) {
+            socket = bootstrap.bind(local, address.getPort());
+            byAddress.put(local, socket);
+        }
+        return socket;
+    }
+}
