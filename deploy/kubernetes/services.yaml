@@ -27,3 +27,18 @@ spec:
     - {name: https, port: 9440, targetPort: https}
     - {name: http3, port: 9440, targetPort: http3, protocol: UDP}
     - {name: grpc, port: 9441, targetPort: grpc}
+---
+# DNS has a service of its own, which is created with both protocols. `kubectl apply` merges ports by their number, and
+# would drop the second one if they were added to a service that exists.
+apiVersion: v1
+kind: Service
+metadata:
+  name: meshkit-registry-dns
+  labels: {app.kubernetes.io/name: meshkit-registry}
+spec:
+  # Without a majority no member is ready, but each still answers from its last known state.
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: meshkit-registry}
+  ports:
+    - {name: dns, port: 53, targetPort: 8600, protocol: UDP}
+    - {name: dns-tcp, port: 53, targetPort: 8600, protocol: TCP}

@@ -74,6 +74,9 @@ spec:
             - name: OMNIRELAY_SERVER_JAVA_OPTS
               value: -Xms128m -Xmx1g
             - {name: OMNIRELAY_LISTEN_HOST, value: 0.0.0.0}
+            # DNS is unauthenticated: every pod that can reach it can look up all services and peers.
+            - {name: OMNIRELAY_DNS_HOST, value: 0.0.0.0}
+            - {name: OMNIRELAY_DNS_PORT, value: "8600"}
             # Set this to existing after the first start. A member that has lost its volume then fetches everything from the
             # others.
             - {name: OMNIRELAY_NODE_INITIAL_STATE, value: new}
@@ -83,6 +86,8 @@ spec:
             - {name: grpc, containerPort: 9441}
             - {name: raft, containerPort: 9442}
             - {name: node, containerPort: 9443}
+            - {name: dns, containerPort: 8600, protocol: UDP}
+            - {name: dns-tcp, containerPort: 8600}
           # A member without its data waits for the others before it opens its ports.
           startupProbe:
             httpGet: {path: /livez, port: https, scheme: HTTPS}
