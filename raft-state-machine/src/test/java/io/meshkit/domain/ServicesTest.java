@@ -4,7 +4,9 @@ import static io.meshkit.v1.ClusterState.CLUSTER_STATE_ACTIVE;
 import static io.meshkit.v1.ClusterState.CLUSTER_STATE_DRAINING;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.LaterFields;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.FailoverPolicy;
@@ -12,13 +14,18 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerHealth;
 import io.meshkit.v1.PutServiceRequest;
+import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceFinding;
 import io.meshkit.v1.ServiceLocality;
 import io.meshkit.v1.ServiceSubset;
+import io.meshkit.v1.ServiceTls;
+import io.meshkit.v1.TransactRequest;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -166,6 +173,61 @@ class ServicesTest {
         given(Make.leave("a", 0), orders().setPort(81));
         assertThat(order("", "")).startsWith("b=0 d=0 e=0 a=left");
         assertThat(resolve("", "").getEndpoints(1).getAddress()).isEqualTo("10.0.0.1:81");
+    }
+
+    @Test
+    void protocol_isThatOfMostPeers_unlessTheServiceNamesOne() {
+        given(peer("a", "http", "10.0.0.1:80"), peer("b", "http", "10.0.0.2:80"), peer("c", "grpc", "10.0.0.3:80"));
+        assertThat(order("", "")).isEqualTo("a=0 b=0 c=grpc endpoint in a service of http peers");
+        assertThat(resolve("", "").getEndpoints(0).getTransport()).isEqualTo("http");
+
+        given(Make.cordon("a"), Make.cordon("b"));
+        assertThat(order("", "")).isEqualTo("c=0 a=cordoned b=cordoned");
+
+        given(peer("d", "tcp", "10.0.0.4:80"), orders().setTransport("tcp"));
+        assertThat(order("", "")).isEqualTo("d=0 a=cordoned b=cordoned c=no tcp endpoint");
+    }
+
+    @Test
+    void newTransports_waitForFeatureLevel3_alsoInATransaction() {
+        for (String transport : List.of("grpc", "http2", "http", "https", "tcp")) {
+            RegisterPeerRequest register =
+                    Make.register(peer("a", transport, "h:1").build());
+            TransactRequest.Builder transaction = TransactRequest.newBuilder();
+            transaction.addOperationsBuilder().setRegisterPeer(register);
+            assertThat(Stream.of(register, transaction.build(), request(orders().setTransport(transport))))
+                    .extracting(LaterFields.OF_COMMANDS::needed)
+                    .containsOnly(Set.of("grpc", "http2").contains(transport) ? 1 : 3);
+        }
+    }
+
+    @Test
+    void malformedCallPolicy_isRefusedByItsField() {
+        ServiceTls.Builder tls = ServiceTls.newBuilder();
+        List.of(
+                        Map.entry("timeout", orders().setTimeout(Duration.newBuilder())),
+                        Map.entry(
+                                "timeout",
+                                orders().setTimeout(Duration.newBuilder()
+                                        .setSeconds(1)
+                                        .setNanos(-1))),
+                        Map.entry(
+                                "timeout",
+                                orders().setTimeout(Duration.newBuilder().setSeconds(86_401))),
+                        Map.entry("retries", orders().setRetries(5)),
+                        Map.entry("retryOn", orders().addRetryOn("5xx")),
+                        Map.entry("retryOn[0]", orders().setRetries(1).addRetryOn("always")),
+                        Map.entry("transport", orders().setTransport("tcp").setRetries(1)),
+                        Map.entry("tls", orders().setTransport("http").setTls(tls)),
+                        Map.entry("tls.serverName", orders().setTls(tls.clone().setServerName("a b"))),
+                        Map.entry("tls.serverName", orders().setTls(tls.clone().setCaFile("/ca.pem"))),
+                        Map.entry("tls.caFile", orders().setTls(tls.clone().setCaFile("ca.pem"))),
+                        Map.entry(
+                                "tls.subjectAltNames[0]",
+                                orders().setTls(tls.clone().addSubjectAltNames("a b"))))
+                .forEach(row -> assertThat(
+                                registry.mutate(request(row.getValue())).error().getField())
+                        .isEqualTo("service." + row.getKey()));
     }
 
     @Test

@@ -40,7 +40,10 @@ final class ClusterChecks {
                 .each("cluster.replicationEndpoints", cluster.getReplicationEndpointsCount(), i -> {
                     var endpoint = cluster.getReplicationEndpoints(i);
                     check.endpoint(
-                            "cluster.replicationEndpoints[" + i + "]", TRANSPORTS, endpoint.getTransport(), endpoint.getAddress());
+                            "cluster.replicationEndpoints[" + i + "]",
+                            TRANSPORTS,
+                            endpoint.getTransport(),
+                            endpoint.getAddress());
                 });
         notItself("cluster.dependencies", cluster.getDependenciesList(), cluster, check);
         if (cluster.hasFailoverPolicy()) {

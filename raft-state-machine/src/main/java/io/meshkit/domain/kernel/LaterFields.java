@@ -103,8 +103,7 @@ public final class LaterFields {
                 level(field) > FeatureLevel.FIRST
                         || field.getEnumType().getValues().stream()
                                 .anyMatch(value -> level(value) > FeatureLevel.FIRST);
-            default ->
-                level(field) > FeatureLevel.FIRST || field.getOptions().hasExtension(Annotations.laterValues);
+            default -> level(field) > FeatureLevel.FIRST || field.getOptions().hasExtension(Annotations.laterValues);
         };
     }
 

@@ -1,9 +1,9 @@
 package io.meshkit.domain.peers;
 
-import java.util.List;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerHealth;
+import java.util.List;
 
 /** Checks on a peer that do not depend on the state. */
 final class PeerChecks {
@@ -24,7 +24,8 @@ final class PeerChecks {
                 .texts("peer.capabilities", peer.getCapabilitiesList())
                 .each("peer.endpoints", peer.getEndpointsCount(), i -> {
                     var endpoint = peer.getEndpoints(i);
-                    check.endpoint("peer.endpoints[" + i + "]", TRANSPORTS, endpoint.getTransport(), endpoint.getAddress());
+                    check.endpoint(
+                            "peer.endpoints[" + i + "]", TRANSPORTS, endpoint.getTransport(), endpoint.getAddress());
                 });
         if (peer.hasHealth()) {
             health(peer.getHealth(), check);

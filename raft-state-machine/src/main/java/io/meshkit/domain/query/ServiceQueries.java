@@ -3,7 +3,6 @@ package io.meshkit.domain.query;
 import static io.meshkit.domain.records.ServiceKind.SERVICE;
 
 import io.meshkit.domain.QueryResult;
-import io.meshkit.domain.services.Instance;
 import io.meshkit.domain.services.Place;
 import io.meshkit.domain.services.Resolution;
 import io.meshkit.domain.services.ServiceFindings;
@@ -18,9 +17,7 @@ import io.meshkit.v1.ListServicesRequest;
 import io.meshkit.v1.ListServicesResponse;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
-import io.meshkit.v1.ServiceEndpoint;
 import java.util.List;
-import java.util.Objects;
 
 /** Reads services, and the peers that they resolve to. */
 public final class ServiceQueries {
@@ -59,35 +56,10 @@ public final class ServiceQueries {
         if (resolution == null) {
             return new QueryResult.Refused(ServiceNames.notFound(request.getName()));
         }
-        ResolveServiceResponse.Builder response = ResolveServiceResponse.newBuilder()
+        return new QueryResult.Answered(ResolveServiceResponse.newBuilder()
                 .setService(resolution.service())
-                .addAllFindings(ServiceFindings.of(resolution));
-        Place caller = new Place(request.getRegion(), request.getZone());
-        for (String subset : resolution.subsets()) {
-            List<List<Instance>> priorities = resolution.priorities(resolution.serving(subset), caller);
-            for (int priority = 0; priority < priorities.size(); priority++) {
-                for (Instance instance : priorities.get(priority)) {
-                    response.addEndpoints(endpoint(instance).setPriority(priority));
-                }
-            }
-        }
-        for (Instance instance : resolution.instances()) {
-            Resolution.LeftOut why = resolution.leftOut(instance);
-            if (why != null) {
-                response.addEndpoints(endpoint(instance).setLeftOut(why.reason()));
-            }
-        }
-        return new QueryResult.Answered(response.build());
-    }
-
-    private static ServiceEndpoint.Builder endpoint(Instance instance) {
-        return ServiceEndpoint.newBuilder()
-                .setPeerId(instance.peerId())
-                .setAddress(Objects.toString(instance.address(), ""))
-                .setTransport(instance.transport())
-                .setRegion(instance.place().region())
-                .setZone(instance.place().zone())
-                .setClusterId(instance.clusterId())
-                .setSubset(instance.subset());
+                .addAllFindings(ServiceFindings.of(resolution))
+                .addAllEndpoints(resolution.endpoints(new Place(request.getRegion(), request.getZone())))
+                .build());
     }
 }

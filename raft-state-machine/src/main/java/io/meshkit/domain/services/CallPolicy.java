@@ -108,9 +108,11 @@ public final class CallPolicy {
                                 || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(),
                         "service.tls.caFile",
                         "not an absolute path: " + Check.shown(tls.getCaFile()),
-                        "for example /etc/ssl/certs/ca-certificates.crt; or leave it out, for the registry's CA")
+                        "for example /etc/ssl/certs/ca-certificates.crt; or leave it out, for the CAs of workloads")
                 .that(
-                        tls.getCaFile().isEmpty() || !tls.getServerName().isEmpty() || tls.getSubjectAltNamesCount() > 0,
+                        tls.getCaFile().isEmpty()
+                                || !tls.getServerName().isEmpty()
+                                || tls.getSubjectAltNamesCount() > 0,
                         "service.tls.serverName",
                         "without a name to verify, any certificate of these CAs would be accepted",
                         "set serverName or subjectAltNames");

@@ -26,14 +26,21 @@ public record Instance(
         String absence,
         boolean fit) {
     private static final String SUSPECT = "suspect";
+    private static final String LEFT = "left";
 
     /** As if a suspect were alive. */
     Instance trusted() {
-        return absence.equals(SUSPECT) ? new Instance(peerId, address, transport, place, clusterId, subsets, "", fit) : this;
+        return absence.equals(SUSPECT)
+                ? new Instance(peerId, address, transport, place, clusterId, subsets, "", fit)
+                : this;
     }
 
     public String subset() {
         return subsets.isEmpty() ? "" : subsets.getFirst();
+    }
+
+    public boolean hasLeft() {
+        return absence.equals(LEFT);
     }
 
     public boolean hasIp() {
@@ -48,7 +55,7 @@ public record Instance(
     /** Why the peer takes no calls; empty if it does. */
     public static String absence(Peer peer) {
         if (peer.getStatus() == PeerStatus.PEER_STATUS_LEFT) {
-            return word(peer.getStatus());
+            return LEFT;
         }
         if (peer.getQuarantined()) {
             return "quarantined";

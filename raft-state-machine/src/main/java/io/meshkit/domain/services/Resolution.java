@@ -2,6 +2,7 @@ package io.meshkit.domain.services;
 
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceEndpoint;
 import io.meshkit.v1.ServiceFindingKind;
 import io.meshkit.v1.ServiceSubset;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -99,7 +101,8 @@ public final class Resolution {
         }
         HostPort address = instance.address();
         if (address == null) {
-            return badAddress("no " + (service.getTransport().isEmpty() ? "grpc, http2, http, https or tcp" : service.getTransport())
+            return badAddress("no "
+                    + (service.getTransport().isEmpty() ? "grpc, http2, http, https or tcp" : service.getTransport())
                     + " endpoint");
         }
         return address.kind() == HostPort.Kind.UNUSABLE ? badAddress("address cannot be called") : null;
@@ -188,6 +191,37 @@ public final class Resolution {
         some.forEach(instance ->
                 equals.computeIfAbsent(instance, first -> new ArrayList<>()).add(instance));
         return equals.values().stream().limit(PRIORITIES_MAX).toList();
+    }
+
+    /** Its peers by subset and priority, for a client at that place; then those that are left out. */
+    public List<ServiceEndpoint> endpoints(Place client) {
+        List<ServiceEndpoint> endpoints = new ArrayList<>();
+        for (String subset : subsets()) {
+            List<List<Instance>> priorities = priorities(serving(subset), client);
+            for (int priority = 0; priority < priorities.size(); priority++) {
+                for (Instance instance : priorities.get(priority)) {
+                    endpoints.add(endpoint(instance).setPriority(priority).build());
+                }
+            }
+        }
+        for (Instance instance : instances) {
+            LeftOut why = leftOut(instance);
+            if (why != null) {
+                endpoints.add(endpoint(instance).setLeftOut(why.reason()).build());
+            }
+        }
+        return endpoints;
+    }
+
+    private static ServiceEndpoint.Builder endpoint(Instance instance) {
+        return ServiceEndpoint.newBuilder()
+                .setPeerId(instance.peerId())
+                .setAddress(Objects.toString(instance.address(), ""))
+                .setTransport(instance.transport())
+                .setRegion(instance.place().region())
+                .setZone(instance.place().zone())
+                .setClusterId(instance.clusterId())
+                .setSubset(instance.subset());
     }
 
     SortedMap<String, String> holders() {

@@ -20,7 +20,7 @@ import java.util.Set;
  */
 public final class PolicyEndpoints {
     /** Plain resources that are subject to the policy. */
-    private static final List<String> ROUTES = List.of("/healthz", "/metrics", "/openapi.json");
+    private static final List<String> ROUTES = List.of("/healthz", "/metrics", "/openapi.json", "/prometheus/targets");
 
     private static final Set<String> DIAGNOSTIC_SERVICES =
             Set.of(TransportServiceGrpc.SERVICE_NAME, SettingsServiceGrpc.SERVICE_NAME);
@@ -47,8 +47,7 @@ public final class PolicyEndpoints {
                 DIAGNOSTIC_SERVICES.contains(service.getName()) ? Categories.DIAGNOSTICS : Categories.CONTROL_PLANE,
                 every,
                 List.of(Encoding.PROTOBUF, Encoding.JSON))));
-        endpoints.add(new Endpoint(
-                REFLECTION, Categories.DIAGNOSTICS, List.of(TransportKind.GRPC), List.of(Encoding.PROTOBUF)));
+        endpoints.add(new Endpoint(REFLECTION, Categories.DIAGNOSTICS, grpc, List.of(Encoding.PROTOBUF)));
         ROUTES.forEach(path -> endpoints.add(new Endpoint(path, Categories.DIAGNOSTICS, http, List.of(Encoding.RAW))));
         for (String port : List.of("raft", "node")) {
             endpoints.add(

@@ -214,7 +214,7 @@ public final class ClientService {
                                 List.of(
                                         new AdmissionInterceptor(admission, Contract.scopes()),
                                         new ListInterceptor(lists)),
-                                routes(authenticator),
+                                routes(authenticator, discovery),
                                 new TransportMetrics(node.metrics()),
                                 node.executor()));
         node.closing().add("serving status", endpoints.watchServing(answers, clock, config));
@@ -352,7 +352,7 @@ public final class ClientService {
     }
 
     /** Plain HTTP routes, beside the contract. */
-    private List<Route> routes(Authenticator authenticator) {
+    private List<Route> routes(Authenticator authenticator, DiscoveryParts discovery) {
         HttpRoutes routes = new HttpRoutes(
                 authenticator,
                 answers.readiness(),
@@ -364,6 +364,7 @@ public final class ClientService {
                         ConsoleFiles.routes(),
                         List.of(
                                 new TlsControl(authenticator, node.certificates(), clock).route(),
+                                discovery.targets().route(authenticator),
                                 answers.bootstrapping().anchor(),
                                 Overview.route(Contract.SERVICES)))
                 .flatMap(List::stream)

@@ -3,6 +3,7 @@ package io.meshkit.server.wiring;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.Freshness;
+import io.meshkit.server.discovery.PrometheusTargets;
 import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.dns.DnsServer;
 import io.meshkit.server.verbs.leader.Barrier;
@@ -10,7 +11,7 @@ import io.meshkit.server.xds.XdsService;
 import java.io.IOException;
 
 /** The parts of a node that serve service discovery. */
-record DiscoveryParts(XdsService xds, ServiceStatuses statuses) {
+record DiscoveryParts(XdsService xds, ServiceStatuses statuses, PrometheusTargets targets) {
     /**
      * Closing the node stops them, except for {@link #xds}: its streams must end before the client ports close.
      *
@@ -34,6 +35,6 @@ record DiscoveryParts(XdsService xds, ServiceStatuses statuses) {
         }
         ServiceStatuses statuses = new ServiceStatuses(node.config().node(), catalog, freshness, xds::clients);
         statuses.register(node.metrics());
-        return new DiscoveryParts(xds, statuses);
+        return new DiscoveryParts(xds, statuses, new PrometheusTargets(catalog, freshness, clients.access()));
     }
 }

@@ -1,0 +1,153 @@
+package io.meshkit.server.discovery;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.access.Grants;
+import io.meshkit.domain.access.VerbRule;
+import io.meshkit.domain.records.ServiceKind;
+import io.meshkit.domain.services.HostPort;
+import io.meshkit.domain.services.Instance;
+import io.meshkit.domain.services.Place;
+import io.meshkit.domain.services.Resolution;
+import io.meshkit.domain.services.ServiceNames;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.server.access.AccessState;
+import io.meshkit.server.access.Authenticator;
+import io.meshkit.server.access.Presented;
+import io.meshkit.server.access.Principal;
+import io.meshkit.server.verbs.Verb;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.v1.DiscoveryServiceGrpc;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceEndpoint;
+import io.omnirelay.transport.Route;
+import io.omnirelay.transport.json.JsonText;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The peers of services in the format of Prometheus's HTTP service discovery. A caller gets what ResolveService would
+ * show it. Thread: any number.
+ */
+public final class PrometheusTargets {
+    public static final String PATH = "/prometheus/targets";
+
+    private static final VerbRule RULE =
+            Verb.of(DiscoveryServiceGrpc.getResolveServiceMethod()).access();
+    private static final String PARAMETER = "service=";
+    private static final String PREFIX = "__meta_meshkit_";
+    private static final long CONFIRM_MS = 5_000;
+
+    private final Catalog catalog;
+    private final Freshness freshness;
+    private final AccessState access;
+
+    public PrometheusTargets(Catalog catalog, Freshness freshness, AccessState access) {
+        this.catalog = catalog;
+        this.freshness = freshness;
+        this.access = access;
+    }
+
+    public Route route(Authenticator authenticator) {
+        return new Route(PATH, request -> {
+            Presented presented = Presented.of(request.headers().get("authorization"), request.session());
+            Principal caller = authenticator.authorize(presented, RULE);
+            authenticator.narrow(caller, request.headers().get("x-mesh-scope"), RULE);
+            Set<String> names = names(request.query());
+            freshness.confirm(Deadline.inMs(CONFIRM_MS));
+            // The node may have learned of a revocation only now.
+            return Route.Response.json(
+                    200, targets(names, authenticator.authorize(presented, RULE).grants()));
+        });
+    }
+
+    /** A valid name has no character that needs encoding, so none is decoded. */
+    private static Set<String> names(String query) {
+        Set<String> names = new TreeSet<>();
+        Check check = new Check();
+        for (String parameter : query.isEmpty() ? new String[0] : query.split("&", -1)) {
+            if (!parameter.startsWith(PARAMETER)) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "unknown query parameter: " + Check.shown(parameter),
+                        "use service=NAME, once for each service; or no parameter, for all services");
+            }
+            String name = parameter.substring(PARAMETER.length());
+            ServiceNames.check("service", name, check);
+            names.add(name);
+        }
+        check.error().ifPresent(error -> {
+            throw new RegistryException(error);
+        });
+        return names;
+    }
+
+    /** An unknown service is no error, because after an error Prometheus would keep the targets that it had. */
+    private String targets(Set<String> names, Grants grants) {
+        long nowMs = access.clock().millis();
+        Stream<Resolution> asked = names.isEmpty()
+                ? catalog.services().stream()
+                : names.stream().map(catalog::service).filter(Objects::nonNull);
+        List<Resolution> allowed = asked.filter(each ->
+                        grants.refusal(RULE, ServiceKind.SERVICE.refOf(each.service()), each.service(), nowMs) == null)
+                .toList();
+        return JsonText.text(json -> {
+            json.writeStartArray();
+            for (Resolution service : allowed) {
+                write(service, json);
+            }
+            json.writeEndArray();
+        });
+    }
+
+    /** Peers that take no calls are included until they have left: those are the ones that an operator wants to see. */
+    private static void write(Resolution service, JsonGenerator json) throws IOException {
+        Set<String> reachable = service.instances().stream()
+                .filter(peer -> !peer.hasLeft()
+                        && peer.address() != null
+                        && peer.target().kind() != HostPort.Kind.UNUSABLE)
+                .map(Instance::peerId)
+                .collect(Collectors.toSet());
+        for (ServiceEndpoint endpoint : service.endpoints(Place.UNKNOWN)) {
+            if (reachable.contains(endpoint.getPeerId())) {
+                json.writeStartObject();
+                json.writeArrayFieldStart("targets");
+                json.writeString(endpoint.getAddress());
+                json.writeEndArray();
+                json.writeObjectFieldStart("labels");
+                for (Map.Entry<String, String> label :
+                        labels(service.service(), endpoint).entrySet()) {
+                    json.writeStringField(PREFIX + label.getKey(), label.getValue());
+                }
+                json.writeEndObject();
+                json.writeEndObject();
+            }
+        }
+    }
+
+    private static Map<String, String> labels(Service service, ServiceEndpoint endpoint) {
+        Map<String, String> labels = new TreeMap<>();
+        labels.put("service", service.getName());
+        labels.put("peer", endpoint.getPeerId());
+        labels.put("transport", endpoint.getTransport());
+        labels.put("region", endpoint.getRegion());
+        labels.put("zone", endpoint.getZone());
+        labels.put("cluster", endpoint.getClusterId());
+        labels.put("subset", endpoint.getSubset());
+        labels.put("priority", endpoint.getLeftOut().isEmpty() ? Integer.toString(endpoint.getPriority()) : "");
+        labels.put("left_out", endpoint.getLeftOut());
+        // Sorted, so that the same one wins each time if two keys come down to one name.
+        new TreeMap<>(service.getMeta().getLabelsMap())
+                .forEach((key, value) -> labels.put("service_label_" + key.replaceAll("[^A-Za-z0-9_]", "_"), value));
+        labels.values().removeIf(String::isEmpty);
+        return labels;
+    }
+}
