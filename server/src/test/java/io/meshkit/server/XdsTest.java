@@ -2,8 +2,16 @@ package io.meshkit.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
+import com.google.protobuf.util.Durations;
+import com.google.protobuf.util.Values;
+import io.envoyproxy.envoy.config.cluster.v3.Cluster;
+import io.envoyproxy.envoy.config.route.v3.RouteAction;
 import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
 import io.envoyproxy.envoy.config.route.v3.VirtualHost;
+import io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.CommonTlsContext;
+import io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext;
+import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.meshkit.client.MeshKitClient;
@@ -22,10 +30,13 @@ import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceLocality;
 import io.meshkit.v1.ServiceStatus;
 import io.meshkit.v1.ServiceSubset;
+import io.meshkit.v1.ServiceTls;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -78,6 +89,10 @@ class XdsTest {
     }
 
     private void register(String role, int port, String zone) {
+        register(role, port, zone, "grpc");
+    }
+
+    private void register(String role, int port, String zone, String transport) {
         client.peers()
                 .register(
                         Peer.newBuilder()
@@ -87,7 +102,7 @@ class XdsTest {
                                 .setZone(zone)
                                 .setMeshVersion("v" + port)
                                 .addEndpoints(PeerEndpoint.newBuilder()
-                                        .setTransport("grpc")
+                                        .setTransport(transport)
                                         .setAddress("127.0.0.1:" + port))
                                 .build(),
                         NONE);
@@ -125,6 +140,98 @@ class XdsTest {
         AdsClient.Response response = ads.accept("endpoints");
         assertThat(response.brings()).containsOnlyKeys("orders");
         assertThat(response.ports("orders")).isEqualTo("{0=[2]}");
+    }
+
+    private static HttpProtocolOptions http(Message cluster) throws Exception {
+        return ((Cluster) cluster)
+                .getTypedExtensionProtocolOptionsOrThrow(
+                        HttpProtocolOptions.getDescriptor().getFullName())
+                .unpack(HttpProtocolOptions.class);
+    }
+
+    private static UpstreamTlsContext tls(Message cluster) throws Exception {
+        return ((Cluster) cluster).getTransportSocket().getTypedConfig().unpack(UpstreamTlsContext.class);
+    }
+
+    @Test
+    void peers_areCalledWithTheProtocolThatTheySpeak() throws Exception {
+        register("flask", 4, "a", "http");
+        register("secure", 5, "a", "https");
+        register("postgres", 6, "a", "tcp");
+        status();
+
+        Map<String, Message> clusters = ads.want("cluster").accept("cluster").holds();
+        assertThat(http(clusters.get("pay")).getExplicitHttpConfig().hasHttp2ProtocolOptions())
+                .isTrue();
+        assertThat(http(clusters.get("flask")).getExplicitHttpConfig().hasHttpProtocolOptions())
+                .isTrue();
+        assertThat(http(clusters.get("secure")).hasAutoConfig()).isTrue();
+        assertThat(((Cluster) clusters.get("postgres")).getTypedExtensionProtocolOptionsMap())
+                .isEmpty();
+        assertThat(clusters.keySet())
+                .filteredOn(name -> ((Cluster) clusters.get(name)).hasTransportSocket())
+                .containsExactly("secure");
+        assertThat(ads.want("listener", "pay", "flask", "secure", "postgres")
+                        .accept("listener")
+                        .holds())
+                .containsOnlyKeys("pay");
+        RouteConfiguration routes = (RouteConfiguration)
+                ads.want("routes", "all.services").accept("routes").holds().get("all.services");
+        assertThat(routes.getVirtualHostsList())
+                .extracting(VirtualHost::getName)
+                .containsExactly("flask", "orders", "pay", "secure");
+
+        client.peers().cordon("p4", NONE);
+        register("flask", 7, "a", "grpc");
+        assertThat(http(ads.accept("cluster").holds().get("flask"))
+                        .getExplicitHttpConfig()
+                        .hasHttp2ProtocolOptions())
+                .isTrue();
+    }
+
+    @Test
+    void callPolicy_reachesRoutes_andTlsOnlyClientsWithoutTheirOwn() throws Exception {
+        put(orders().setTimeout(Durations.fromSeconds(3))
+                .setRetries(2)
+                .setTls(ServiceTls.newBuilder().setServerName("orders.example").addSubjectAltNames("spiffe://a/b")));
+        put(Service.newBuilder()
+                .setName("pay")
+                .setTls(ServiceTls.newBuilder().setServerName("pay.example").setCaFile("/public.pem")));
+        status();
+        ads.node.getMetadataBuilder().putFields("meshkit.certificate", Values.of("/own.yaml"));
+        ads.node.getMetadataBuilder().putFields("meshkit.workload-ca", Values.of("/peers.yaml"));
+
+        Map<String, Message> clusters = ads.want("cluster").accept("cluster").holds();
+        assertThat(tls(clusters.get("orders")).getSni()).isEqualTo("orders.example");
+        CommonTlsContext orders = tls(clusters.get("orders")).getCommonTlsContext();
+        assertThat(orders.getAlpnProtocolsList()).containsExactly("h2");
+        assertThat(orders.getTlsCertificateSdsSecretConfigs(0).toString()).contains("/own.yaml");
+        assertThat(orders.getCombinedValidationContext().toString())
+                .contains("/peers.yaml", "URI", "spiffe://a/b")
+                .doesNotContain("orders.example");
+        assertThat(tls(clusters.get("pay"))
+                        .getCommonTlsContext()
+                        .getValidationContext()
+                        .toString())
+                .contains("/public.pem", "DNS", "pay.example");
+
+        AdsClient grpc = open(QuorumFiles.READER_TOKEN);
+        grpc.node.setUserAgentName("gRPC Java");
+        assertThat(((Cluster) grpc.want("cluster", "orders")
+                                .accept("cluster")
+                                .holds()
+                                .get("orders"))
+                        .hasTransportSocket())
+                .isFalse();
+        RouteAction action = ((RouteConfiguration)
+                        grpc.want("routes", "orders").accept("routes").holds().get("orders"))
+                .getVirtualHosts(0)
+                .getRoutes(0)
+                .getRoute();
+        assertThat(List.of(action.getTimeout(), action.getMaxStreamDuration().getMaxStreamDuration()))
+                .containsOnly(Durations.fromSeconds(3));
+        assertThat(action.getRetryPolicy().getNumRetries().getValue()).isEqualTo(2);
+        assertThat(action.getRetryPolicy().getRetryOn()).isEqualTo("connect-failure,refused-stream,unavailable");
     }
 
     @Test

@@ -294,6 +294,24 @@ class ImportExportTest {
     }
 
     @Test
+    void export_keepsEndpointsAndCallPolicies() throws Exception {
+        assertThat(cli.run("mesh", "peers", "register", "db", "--endpoint", "tcp=h:1", "--endpoint", "https=h:2")
+                        .exitCode())
+                .isZero();
+        assertThat(cli.run("mesh services put db --endpoint https --tls --call-timeout 1500ms --retries 2".split(" "))
+                        .exitCode())
+                .isZero();
+        String exported = cli.run("mesh", "export").out();
+        assertThat(exported).contains("transport: tcp", "transport: https", "tls: {}", "1.500s", "retries: 2");
+
+        Files.writeString(file, exported.replace("db", "copy"));
+        assertThat(importing().out()).contains("2 created");
+        assertThat(importing().out()).contains("2 unchanged");
+        assertThat(cli.run("mesh", "services", "get", "copy", "-o", "yaml").out())
+                .contains("tls: {}", "1.500s");
+    }
+
+    @Test
     void import_clusterThatIsDrained_isCreatedFirst_andDrainedLast() throws Exception {
         Files.writeString(file, """
                 apiVersion: meshkit.io/v1

@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param services in order of name
  */
-record ClientView(Map<String, ServiceResources> services, Predicate<Service> allowed, Place place) {
+record ClientView(
+        Map<String, ServiceResources> services, Predicate<Service> allowed, Place place, ClientSecrets secrets) {
     @Nullable
     EncodedResource get(ResourceType type, String name) {
         if (type == ResourceType.ROUTES && name.equals(ResourceNames.ALL_ROUTES)) {
@@ -24,7 +25,7 @@ record ClientView(Map<String, ServiceResources> services, Predicate<Service> all
                     visible().map(ServiceResources::hostByName).reduce(EnvoyRoutes.named(name), ByteString::concat));
         }
         ServiceResources service = services.get(ResourceNames.service(name));
-        return service != null && allowed.test(service.service()) ? service.get(type, name, place) : null;
+        return service != null && allowed.test(service.service()) ? service.get(type, name, place, secrets) : null;
     }
 
     /**

@@ -9,9 +9,11 @@ import io.envoyproxy.envoy.config.core.v3.AggregatedConfigSource;
 import io.envoyproxy.envoy.config.core.v3.ApiVersion;
 import io.envoyproxy.envoy.config.core.v3.ConfigSource;
 import io.envoyproxy.envoy.config.core.v3.HealthStatus;
+import io.envoyproxy.envoy.config.core.v3.Http1ProtocolOptions;
 import io.envoyproxy.envoy.config.core.v3.Http2ProtocolOptions;
 import io.envoyproxy.envoy.config.core.v3.Locality;
 import io.envoyproxy.envoy.config.core.v3.SocketAddress;
+import io.envoyproxy.envoy.config.core.v3.TransportSocket;
 import io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
 import io.envoyproxy.envoy.config.endpoint.v3.Endpoint;
 import io.envoyproxy.envoy.config.endpoint.v3.LbEndpoint;
@@ -20,10 +22,12 @@ import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
 import io.meshkit.domain.services.HostPort;
 import io.meshkit.domain.services.Instance;
 import io.meshkit.domain.services.Place;
+import io.meshkit.domain.services.ServiceProtocol;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** Clusters and their endpoints in Envoy's messages, using only what both Envoy and gRPC understand. */
 final class EnvoyClusters {
@@ -32,22 +36,32 @@ final class EnvoyClusters {
             .setResourceApiVersion(ApiVersion.V3)
             .build();
 
-    private static final Any HTTP2 = Any.pack(HttpProtocolOptions.newBuilder()
-            .setExplicitHttpConfig(HttpProtocolOptions.ExplicitHttpConfig.newBuilder()
-                    .setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance()))
-            .build());
-
     private EnvoyClusters() {}
 
-    /** Depends on the name alone: Envoy closes a cluster's connections whenever it changes. */
-    static ByteString cluster(String name) {
-        return Cluster.newBuilder()
+    /** Depends on as little as it can: Envoy closes a cluster's connections whenever it changes. */
+    static ByteString cluster(String name, ServiceProtocol protocol, @Nullable TransportSocket tls) {
+        Cluster.Builder cluster = Cluster.newBuilder()
                 .setName(name)
                 .setType(Cluster.DiscoveryType.EDS)
                 .setEdsClusterConfig(Cluster.EdsClusterConfig.newBuilder().setEdsConfig(THIS_STREAM))
-                .setLbPolicy(Cluster.LbPolicy.ROUND_ROBIN)
-                .putTypedExtensionProtocolOptions(
-                        HttpProtocolOptions.getDescriptor().getFullName(), HTTP2)
+                .setLbPolicy(Cluster.LbPolicy.ROUND_ROBIN);
+        if (tls != null) {
+            cluster.setTransportSocket(tls);
+        }
+        HttpProtocolOptions.Builder http = HttpProtocolOptions.newBuilder();
+        switch (protocol) {
+            case HTTP2 ->
+                http.getExplicitHttpConfigBuilder().setHttp2ProtocolOptions(Http2ProtocolOptions.getDefaultInstance());
+            case HTTP ->
+                http.getExplicitHttpConfigBuilder().setHttpProtocolOptions(Http1ProtocolOptions.getDefaultInstance());
+            // ALPN decides between HTTP/2 and HTTP/1.1.
+            case HTTPS -> http.setAutoConfig(HttpProtocolOptions.AutoHttpConfig.getDefaultInstance());
+            case TCP -> {
+                return cluster.build().toByteString();
+            }
+        }
+        return cluster.putTypedExtensionProtocolOptions(
+                        HttpProtocolOptions.getDescriptor().getFullName(), Any.pack(http.build()))
                 .build()
                 .toByteString();
     }

@@ -3,7 +3,6 @@ package io.meshkit.server.xds;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UInt32Value;
-import com.google.protobuf.util.Durations;
 import io.envoyproxy.envoy.config.listener.v3.ApiListener;
 import io.envoyproxy.envoy.config.listener.v3.Listener;
 import io.envoyproxy.envoy.config.route.v3.HeaderMatcher;
@@ -18,6 +17,8 @@ import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3
 import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.HttpFilter;
 import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.Rds;
 import io.envoyproxy.envoy.type.matcher.v3.StringMatcher;
+import io.meshkit.domain.services.CallPolicy;
+import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceSubset;
 import java.util.List;
 
@@ -51,18 +52,20 @@ final class EnvoyRoutes {
 
     static ByteString host(Routing routing, List<String> domains) {
         String service = routing.service().getName();
+        RouteAction action = action(routing.service());
         VirtualHost.Builder host = VirtualHost.newBuilder().setName(service).addAllDomains(domains);
         routing.shards()
-                .forEach((shard, peer) ->
-                        host.addRoutes(route(header(SHARD_HEADER, shard), ResourceNames.holder(service, peer))));
+                .forEach((shard, peer) -> host.addRoutes(
+                        route(header(SHARD_HEADER, shard), action, ResourceNames.holder(service, peer))));
         if (!routing.service().getShardNamespace().isEmpty()) {
             host.addRoutes(route(
                     HeaderMatcher.newBuilder().setName(SHARD_HEADER).setPresentMatch(true),
+                    action,
                     ResourceNames.noHolder(service)));
         }
         for (ServiceSubset subset : routing.service().getSubsetsList()) {
-            host.addRoutes(
-                    route(header(SUBSET_HEADER, subset.getName()), ResourceNames.subset(service, subset.getName())));
+            host.addRoutes(route(
+                    header(SUBSET_HEADER, subset.getName()), action, ResourceNames.subset(service, subset.getName())));
         }
         WeightedCluster.Builder split = WeightedCluster.newBuilder();
         routing.weighted()
@@ -73,8 +76,8 @@ final class EnvoyRoutes {
                 .setMatch(anyPath())
                 .setRoute(
                         routing.weighted().isEmpty()
-                                ? action().setCluster(service)
-                                : action().setWeightedClusters(split)));
+                                ? action.toBuilder().setCluster(service)
+                                : action.toBuilder().setWeightedClusters(split)));
         return RouteConfiguration.newBuilder().addVirtualHosts(host).build().toByteString();
     }
 
@@ -84,16 +87,28 @@ final class EnvoyRoutes {
                 .setStringMatch(StringMatcher.newBuilder().setExact(value));
     }
 
-    private static Route.Builder route(HeaderMatcher.Builder header, String cluster) {
-        return Route.newBuilder().setMatch(anyPath().addHeaders(header)).setRoute(action().setCluster(cluster));
+    private static Route.Builder route(HeaderMatcher.Builder header, RouteAction action, String cluster) {
+        return Route.newBuilder()
+                .setMatch(anyPath().addHeaders(header))
+                .setRoute(action.toBuilder().setCluster(cluster));
     }
 
     private static RouteMatch.Builder anyPath() {
         return RouteMatch.newBuilder().setPrefix("/");
     }
 
-    /** Without a timeout: Envoy's default would end every stream after 15 s. */
-    private static RouteAction.Builder action() {
-        return RouteAction.newBuilder().setTimeout(Durations.ZERO);
+    private static RouteAction action(Service service) {
+        // Zero if the service has no timeout: Envoy's default would end every stream after 15 s.
+        RouteAction.Builder action = RouteAction.newBuilder().setTimeout(service.getTimeout());
+        if (service.hasTimeout()) {
+            // gRPC reads only this one.
+            action.getMaxStreamDurationBuilder().setMaxStreamDuration(service.getTimeout());
+        }
+        if (service.getRetries() > 0) {
+            action.getRetryPolicyBuilder()
+                    .setRetryOn(String.join(",", CallPolicy.retryOn(service)))
+                    .setNumRetries(UInt32Value.of(service.getRetries()));
+        }
+        return action.build();
     }
 }

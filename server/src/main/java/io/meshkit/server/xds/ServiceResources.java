@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.meshkit.domain.services.Instance;
 import io.meshkit.domain.services.Place;
 import io.meshkit.domain.services.Resolution;
+import io.meshkit.domain.services.ServiceProtocol;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceLocality;
 import java.util.HashMap;
@@ -29,13 +30,13 @@ final class ServiceResources {
     private final Map<Key, EncodedResource> encoded = new ConcurrentHashMap<>();
     private final Supplier<ByteString> hostByName;
 
-    private record Key(ResourceType type, String name, Place client) {}
+    private record Key(ResourceType type, String name, Place client, ClientSecrets secrets) {}
 
     ServiceResources(Resolution resolution) {
         this.resolution = resolution;
         this.name = resolution.service().getName();
         this.routing = Routing.of(resolution);
-        this.hostByName = Suppliers.memoize(() -> EnvoyRoutes.host(routing, List.of(name, name + ":*")));
+        this.hostByName = Suppliers.memoize(() -> hosts(List.of(name, name + ":*")));
         addCluster("");
         service().getSubsetsList().forEach(subset -> addCluster(subset.getName()));
         if (!service().getShardNamespace().isEmpty()) {
@@ -54,6 +55,11 @@ final class ServiceResources {
                 resolution.serving(subset).stream().filter(Instance::hasIp).toList());
     }
 
+    /** No HTTP request is routed to a tcp service. Envoy reaches its cluster through a listener of its own. */
+    private ByteString hosts(List<String> domains) {
+        return resolution.protocol() == ServiceProtocol.TCP ? ByteString.EMPTY : EnvoyRoutes.host(routing, domains);
+    }
+
     Service service() {
         return resolution.service();
     }
@@ -64,14 +70,22 @@ final class ServiceResources {
     }
 
     Set<String> names(ResourceType type) {
-        return type == ResourceType.CLUSTER || type == ResourceType.ENDPOINTS ? clusters.keySet() : Set.of(name);
+        return switch (type) {
+            case CLUSTER, ENDPOINTS -> clusters.keySet();
+            // Only gRPC asks for a listener, and it would speak HTTP/2 to any peer.
+            case LISTENER -> resolution.protocol() == ServiceProtocol.HTTP2 ? Set.of(name) : Set.of();
+            case ROUTES -> Set.of(name);
+        };
     }
 
     /** The resources that may differ between the two, for some client; null: the service did not or does not exist. */
     static Set<String> changed(ResourceType type, @Nullable ServiceResources before, @Nullable ServiceResources now) {
         Set<String> all =
                 Sets.union(before == null ? Set.of() : before.names(type), now == null ? Set.of() : now.names(type));
-        if (before == null || now == null || !before.service().equals(now.service())) {
+        if (before == null
+                || now == null
+                || !before.service().equals(now.service())
+                || before.resolution.protocol() != now.resolution.protocol()) {
             return all;
         }
         return switch (type) {
@@ -88,28 +102,36 @@ final class ServiceResources {
     }
 
     @Nullable
-    EncodedResource get(ResourceType type, String resource, Place client) {
+    EncodedResource get(ResourceType type, String resource, Place client, ClientSecrets secrets) {
         if (!names(type).contains(resource)) {
             return null;
         }
         boolean byPlace = type == ResourceType.ENDPOINTS
                 && service().getLocality() != ServiceLocality.SERVICE_LOCALITY_UNSPECIFIED;
+        boolean bySecrets =
+                type == ResourceType.CLUSTER && (service().hasTls() || resolution.protocol() == ServiceProtocol.HTTPS);
         if (encoded.size() / clusters.size() > KEPT_PLACES_MAX) {
             encoded.clear();
         }
         return encoded.computeIfAbsent(
-                new Key(type, resource, byPlace ? client : Place.UNKNOWN),
+                new Key(type, resource, byPlace ? client : Place.UNKNOWN, bySecrets ? secrets : ClientSecrets.NONE),
                 key -> EncodedResource.of(type, resource, encode(key)));
     }
 
     private ByteString encode(Key key) {
         return switch (key.type()) {
-            case CLUSTER -> EnvoyClusters.cluster(key.name());
+            case CLUSTER ->
+                EnvoyClusters.cluster(
+                        key.name(),
+                        resolution.protocol(),
+                        key.secrets().ownCredentials()
+                                ? null
+                                : EnvoyTls.socket(service().getTls(), resolution.protocol(), key.secrets()));
             case ENDPOINTS ->
                 EnvoyClusters.endpoints(
                         key.name(), resolution.priorities(clusters.getOrDefault(key.name(), List.of()), key.client()));
             case LISTENER -> EnvoyRoutes.listener(name);
-            case ROUTES -> EnvoyRoutes.named(name).concat(EnvoyRoutes.host(routing, List.of("*")));
+            case ROUTES -> EnvoyRoutes.named(name).concat(hosts(List.of("*")));
         };
     }
 }

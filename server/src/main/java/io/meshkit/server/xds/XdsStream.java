@@ -57,7 +57,10 @@ final class XdsStream implements StreamObserver<byte[]> {
         if (view == null) {
             var locality = request.node().getLocality();
             view = new ClientView(
-                    service.resources(), rights::allows, new Place(cut(locality.getRegion()), cut(locality.getZone())));
+                    service.resources(),
+                    rights::allows,
+                    new Place(cut(locality.getRegion()), cut(locality.getZone())),
+                    ClientSecrets.of(request.node()));
             client = cut(request.node().getId()) + " (" + rights.principal() + ")";
         }
         // Other types, such as secrets, get no answer: that is how xDS says that there are none.
@@ -86,7 +89,7 @@ final class XdsStream implements StreamObserver<byte[]> {
         if (view == null) {
             return;
         }
-        view = new ClientView(now, rights::allows, view.place());
+        view = new ClientView(now, rights::allows, view.place(), view.secrets());
         boolean any = false;
         for (Map.Entry<ResourceType, Set<String>> ofType : names.entrySet()) {
             any |= subscription(ofType.getKey()).mark(ofType.getValue());

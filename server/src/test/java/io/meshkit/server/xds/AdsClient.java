@@ -29,12 +29,12 @@ import java.util.stream.Collectors;
 
 /** One xDS stream of either variant, by Envoy's generated stubs, driven step by step. Types are named by their labels. */
 public final class AdsClient implements AutoCloseable {
-    private static final Node NODE = Node.newBuilder()
+    /** How the client describes itself; a test may change it before the first request. */
+    public final Node.Builder node = Node.newBuilder()
             .setId("proxy-1")
             .setLocality(io.envoyproxy.envoy.config.core.v3.Locality.newBuilder()
                     .setRegion("eu")
-                    .setZone("a"))
-            .build();
+                    .setZone("a"));
 
     /** Of all resources that a delta stream has brought; its requests offer them. */
     public final Map<String, String> versions = new ConcurrentHashMap<>();
@@ -101,7 +101,7 @@ public final class AdsClient implements AutoCloseable {
             answer(label, null);
         } else {
             delta.onNext(DeltaDiscoveryRequest.newBuilder()
-                    .setNode(NODE)
+                    .setNode(node)
                     .setTypeUrl(type.url)
                     .putAllInitialResourceVersions(
                             type == ResourceType.ENDPOINTS && held.isEmpty() ? versions : Map.of())
@@ -121,7 +121,7 @@ public final class AdsClient implements AutoCloseable {
                 .map(why -> com.google.rpc.Status.newBuilder().setMessage(why).build());
         if (delta == null) {
             var request = DiscoveryRequest.newBuilder()
-                    .setNode(NODE)
+                    .setNode(node)
                     .setTypeUrl(type.url)
                     .setResponseNonce(nonces.getOrDefault(type, ""))
                     .addAllResourceNames(names.get(type));

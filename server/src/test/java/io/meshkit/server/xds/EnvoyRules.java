@@ -12,6 +12,7 @@ import io.envoyproxy.envoy.config.listener.v3.Listener;
 import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
 import io.envoyproxy.envoy.extensions.filters.http.router.v3.Router;
 import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager;
+import io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext;
 import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
 import io.envoyproxy.pgv.validate.Validate;
 import io.meshkit.domain.rows.Bytes;
@@ -26,6 +27,7 @@ final class EnvoyRules {
             RouteConfiguration.getDefaultInstance(),
             HttpConnectionManager.getDefaultInstance(),
             Router.getDefaultInstance(),
+            UpstreamTlsContext.getDefaultInstance(),
             HttpProtocolOptions.getDefaultInstance());
 
     private EnvoyRules() {}

@@ -1,10 +1,13 @@
 package io.omnirelay.cli.mesh.services;
 
+import com.google.protobuf.util.Durations;
 import io.meshkit.v1.Service;
 import io.meshkit.v1.ServiceLocality;
+import io.omnirelay.cli.common.OptionValues;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -35,7 +38,8 @@ final class ServiceFields {
     @Option(
             names = "--endpoint",
             paramLabel = "TRANSPORT",
-            description = "The peer endpoint to use: grpc or http2. Default: the first of these that the peer has.")
+            description =
+                    "The peer endpoint to use: grpc, http2, http, https or tcp. Default: the first of these that the peer has.")
     @Nullable
     String transport;
 
@@ -64,6 +68,52 @@ final class ServiceFields {
             description = "Route calls with the header x-meshkit-shard to the holder of that shard in this namespace.")
     @Nullable
     String namespace;
+
+    @Option(
+            names = "--call-timeout",
+            paramLabel = "DURATION",
+            description = "How long xDS clients wait for a call, including its retries. Default: no limit.")
+    @Nullable
+    String timeout;
+
+    @Option(
+            names = "--retries",
+            paramLabel = "COUNT",
+            description = "How often xDS clients repeat a failed call: 0 to 4.")
+    @Nullable
+    Integer retries;
+
+    @Option(
+            names = "--retry-on",
+            paramLabel = "FAILURE",
+            split = ",",
+            description = "The failures to retry. Default: connect-failure,refused-stream,unavailable.")
+    @Nullable
+    List<String> retryOn;
+
+    @Option(names = "--tls", description = "Make Envoy call the peers over TLS. The other --tls options imply this.")
+    boolean tls;
+
+    @Option(
+            names = "--tls-server-name",
+            paramLabel = "HOST",
+            description = "The host name that Envoy sends in the handshake, and verifies unless --tls-san is given.")
+    @Nullable
+    String serverName;
+
+    @Option(
+            names = "--tls-san",
+            paramLabel = "NAME",
+            description = "A DNS name or SPIFFE ID that Envoy accepts in a peer's certificate. Repeatable.")
+    @Nullable
+    List<String> altNames;
+
+    @Option(
+            names = "--tls-ca-file",
+            paramLabel = "PATH",
+            description = "The trusted CAs, as a file on the machine of each Envoy. Default: the CAs of workloads.")
+    @Nullable
+    String caFile;
 
     @Option(
             names = "--label",
@@ -99,6 +149,30 @@ final class ServiceFields {
                     .setMeshVersion(version)
                     .setWeight(weight));
         }
+        callPolicy(service);
         return service.setName(name).build();
+    }
+
+    private void callPolicy(Service.Builder service) {
+        if (timeout != null) {
+            service.setTimeout(Durations.fromMillis(
+                    OptionValues.duration("--call-timeout", timeout).toMillis()));
+        }
+        Optional.ofNullable(retries).ifPresent(service::setRetries);
+        if (retryOn != null) {
+            service.clearRetryOn().addAllRetryOn(retryOn);
+        }
+        if (tls) {
+            service.setTls(service.getTls());
+        }
+        if (serverName != null) {
+            service.getTlsBuilder().setServerName(serverName);
+        }
+        if (altNames != null) {
+            service.getTlsBuilder().clearSubjectAltNames().addAllSubjectAltNames(altNames);
+        }
+        if (caFile != null) {
+            service.getTlsBuilder().setCaFile(caFile);
+        }
     }
 }

@@ -17,6 +17,7 @@ import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.tables.ServiceTexts;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,7 +72,8 @@ public final class ServicesCommand {
             description = "Prints the bootstrap file that an xDS client needs to connect to this quorum.",
             footer = {
                 "",
-                "The file refers to the current context's credential, so run this with the client's own context."
+                "The file refers to the current context's credential, so run this with the client's own context.",
+                "For envoy, it also writes SDS files, through which Envoy reloads a renewed certificate."
             })
     @IgnoredOptions({"--consistency", "--node"})
     int bootstrap(
@@ -83,11 +85,18 @@ public final class ServicesCommand {
                             description = "The client's id, shown in status and logs. Default: CLIENT.")
                     @Nullable
                     String id,
+            @Option(
+                            names = "--sds-directory",
+                            paramLabel = "DIR",
+                            description = "For envoy: where to write its SDS files. Default: beside the certificate.")
+                    @Nullable
+                    Path sdsDirectory,
             @Mixin ClientPlace place) {
         try (Session session = mesh.sessionOfOneRegion()) {
             mesh.streams()
                     .out()
-                    .print(new XdsBootstrap(session.context(), id == null ? client : id, place.region, place.zone)
+                    .print(new XdsBootstrap(
+                                    session.context(), id == null ? client : id, place.region, place.zone, sdsDirectory)
                             .of(client));
         }
         return 0;

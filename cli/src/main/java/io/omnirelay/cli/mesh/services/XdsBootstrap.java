@@ -20,7 +20,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The bootstrap files of xDS clients. They name the files of a credential, and hold no secret. */
-record XdsBootstrap(ClientContext context, String id, String region, String zone) {
+record XdsBootstrap(
+        ClientContext context,
+        String id,
+        String region,
+        String zone,
+        @Nullable Path sdsDirectory) {
     private static final String GRPC = """
             {
               "node": {"id": %s, "locality": {"region": %s, "zone": %s}},
@@ -37,7 +42,12 @@ record XdsBootstrap(ClientContext context, String id, String region, String zone
                 }}]
               }""";
 
+    /** For Envoy, this also writes the SDS files that the result refers to. */
     String of(String client) {
+        if (sdsDirectory != null && !client.equals("envoy")) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "--sds-directory applies only to envoy", "Leave it out.");
+        }
         return switch (client) {
             case "grpc-java" ->
                 grpc(
@@ -55,6 +65,11 @@ record XdsBootstrap(ClientContext context, String id, String region, String zone
                 requireCertificate(client);
                 yield envoy();
             }
+            case "node", "grpc-js" ->
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "Node's xDS client cannot connect to the registry, because it supports no custom CA",
+                        "Use DNS or ResolveService, or a proxy on loopback as docs/discovery-recipes.md describes.");
             default -> throw OptionValues.invalid("CLIENT", client, "grpc-java, grpc or envoy");
         };
     }
@@ -106,7 +121,12 @@ record XdsBootstrap(ClientContext context, String id, String region, String zone
                 .distinct()
                 .map(host -> "- {san_type: " + (host.matches("[0-9.]+|.*:.*") ? "IP_ADDRESS" : "DNS")
                         + ", matcher: {exact: " + quote(host) + "}}")
-                .collect(Collectors.joining("\n            "));
+                .collect(Collectors.joining("\n              "));
+        EnvoySecrets secrets = EnvoySecrets.write(
+                sdsDirectory,
+                Objects.requireNonNull(context.certificate()),
+                Objects.requireNonNull(context.key()),
+                Objects.requireNonNull(context.ca()));
         try (InputStream template = Objects.requireNonNull(XdsBootstrap.class.getResourceAsStream("envoy.yaml"))) {
             return String.format(
                     Locale.ROOT,
@@ -115,16 +135,16 @@ record XdsBootstrap(ClientContext context, String id, String region, String zone
                     quote(region),
                     quote(zone),
                     nodes,
-                    path(context.certificate()),
-                    path(context.key()),
-                    path(context.ca()),
-                    names);
+                    path(secrets.certificateFile()),
+                    path(secrets.caFile()),
+                    names,
+                    path(secrets.workloadCaFile()));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private static String path(@Nullable Path file) {
-        return quote(Objects.requireNonNull(file).toAbsolutePath().toString());
+    private static String path(Path file) {
+        return quote(file.toAbsolutePath().toString());
     }
 }

@@ -50,6 +50,7 @@ public final class ServiceTexts {
             .text("SUBSET", ServiceEndpoint::getSubset)
             .text("CLUSTER", ServiceEndpoint::getClusterId)
             .text("ZONE", ServiceEndpoint::getZone)
+            .text("TRANSPORT", ServiceEndpoint::getTransport)
             .build();
 
     private ServiceTexts() {}

@@ -1,5 +1,10 @@
 # Requests to 127.0.0.1:15001 go to the service that their host names.
-node: {id: %s, cluster: meshkit, locality: {region: %s, zone: %s}}
+node:
+  id: %1$s
+  cluster: meshkit
+  locality: {region: %2$s, zone: %3$s}
+  # The registry refers to these SDS files in the clusters of services that use TLS.
+  metadata: {meshkit.certificate: %5$s, meshkit.workload-ca: %8$s}
 dynamic_resources:
   ads_config:
     api_type: DELTA_GRPC
@@ -28,7 +33,7 @@ static_resources:
       cluster_name: meshkit.registry
       endpoints:
       - lb_endpoints:
-        %s
+        %4$s
     typed_extension_protocol_options:
       envoy.extensions.upstreams.http.v3.HttpProtocolOptions:
         "@type": type.googleapis.com/envoy.extensions.upstreams.http.v3.HttpProtocolOptions
@@ -42,10 +47,13 @@ static_resources:
           # The registry speaks only TLS 1.3, which Envoy does not offer unless it is told to.
           tls_params: {tls_minimum_protocol_version: TLSv1_3, tls_maximum_protocol_version: TLSv1_3}
           alpn_protocols: [h2]
-          tls_certificates:
-          - certificate_chain: {filename: %s}
-            private_key: {filename: %s}
-          validation_context:
-            trusted_ca: {filename: %s}
-            match_typed_subject_alt_names:
-            %s
+          tls_certificate_sds_secret_configs:
+          - name: meshkit.certificate
+            sds_config: {path_config_source: {path: %5$s}, resource_api_version: V3}
+          combined_validation_context:
+            validation_context_sds_secret_config:
+              name: meshkit.ca
+              sds_config: {path_config_source: {path: %6$s}, resource_api_version: V3}
+            default_validation_context:
+              match_typed_subject_alt_names:
+              %7$s

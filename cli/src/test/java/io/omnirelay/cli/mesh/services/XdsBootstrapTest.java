@@ -5,26 +5,35 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
+import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 import io.envoyproxy.envoy.config.bootstrap.v3.Bootstrap;
 import io.envoyproxy.envoy.extensions.filters.http.router.v3.Router;
 import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager;
+import io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.SdsSecretConfig;
+import io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.Secret;
 import io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext;
 import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
+import io.envoyproxy.envoy.service.discovery.v3.DiscoveryResponse;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.TransportMode;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.yaml.snakeyaml.Yaml;
 
 class XdsBootstrapTest {
     private static final String ODD = "a \"b\": %s #\\";
 
-    private static String of(String client, Path certificate) {
+    @TempDir
+    Path directory;
+
+    private String of(String client, Path certificate) {
         List<Endpoint> nodes = List.of(new Endpoint("n1", "one.example", 1, 2), new Endpoint("n2", "::1", 3, 4));
         return new XdsBootstrap(
                         new ClientContext(
@@ -38,13 +47,16 @@ class XdsBootstrapTest {
                                 TransportMode.AUTO),
                         ODD,
                         "no",
-                        "")
+                        "",
+                        null)
                 .of(client);
     }
 
     @Test
     void envoy_hasOnlyWhatEnvoysProtosKnow_andKeepsTextsAsTheyAre() throws Exception {
-        Object yaml = new Yaml().load(of("envoy", Path.of("/" + ODD)));
+        Path certificate = directory.resolve(ODD);
+        Path workloadCa = Files.createFile(directory.resolve("workload-ca.pem"));
+        Object yaml = new Yaml().load(of("envoy", certificate));
         Bootstrap.Builder bootstrap = Bootstrap.newBuilder();
         JsonFormat.parser()
                 .usingTypeRegistry(JsonFormat.TypeRegistry.newBuilder()
@@ -65,10 +77,47 @@ class XdsBootstrapTest {
         assertThat(bootstrap.getNode().getLocality().getRegion()).isEqualTo("no");
         assertThat(registry.getLoadAssignment().getEndpoints(0).getLbEndpointsCount())
                 .isEqualTo(2);
-        assertThat(tls.getTlsCertificates(0).getPrivateKey().getFilename()).isEqualTo("/" + ODD);
-        assertThat(tls.getValidationContext().getMatchTypedSubjectAltNamesList())
+        assertThat(secret(tls.getTlsCertificateSdsSecretConfigs(0))
+                        .getTlsCertificate()
+                        .getPrivateKey()
+                        .getFilename())
+                .isEqualTo(certificate.toString());
+        var validation = tls.getCombinedValidationContext();
+        assertThat(secret(validation.getValidationContextSdsSecretConfig())
+                        .getValidationContext()
+                        .getTrustedCa()
+                        .getFilename())
+                .isEqualTo("/ca");
+        Struct metadata = bootstrap.getNode().getMetadata();
+        assertThat(metadata.getFieldsMap()).containsOnlyKeys("meshkit.certificate", "meshkit.workload-ca");
+        assertThat(secret(
+                                "meshkit.workload-ca",
+                                metadata.getFieldsOrThrow("meshkit.workload-ca").getStringValue())
+                        .getValidationContext()
+                        .getTrustedCa()
+                        .getFilename())
+                .isEqualTo(workloadCa.toString());
+        assertThat(validation.getDefaultValidationContext().getMatchTypedSubjectAltNamesList())
                 .extracting(name -> name.getSanType() + " " + name.getMatcher().getExact())
                 .containsExactly("DNS one.example", "IP_ADDRESS ::1");
+    }
+
+    private static Secret secret(SdsSecretConfig config) throws Exception {
+        return secret(
+                config.getName(), config.getSdsConfig().getPathConfigSource().getPath());
+    }
+
+    private static Secret secret(String name, String file) throws Exception {
+        Object yaml = new Yaml().load(Files.readString(Path.of(file)));
+        DiscoveryResponse.Builder response = DiscoveryResponse.newBuilder();
+        JsonFormat.parser()
+                .usingTypeRegistry(JsonFormat.TypeRegistry.newBuilder()
+                        .add(Secret.getDescriptor())
+                        .build())
+                .merge(new Gson().toJson(yaml), response);
+        Secret secret = response.getResources(0).unpack(Secret.class);
+        assertThat(secret.getName()).isEqualTo(name);
+        return secret;
     }
 
     @Test
@@ -80,6 +129,7 @@ class XdsBootstrapTest {
         assertThat(of("grpc-java", null)).contains("token_file");
         assertThat(of("grpc-java", Path.of("/pem"))).doesNotContain("token_file");
         assertThatThrownBy(() -> of("grpc", null)).hasMessageContaining("needs a certificate");
+        assertThatThrownBy(() -> of("node", null)).hasMessageContaining("no custom CA");
     }
 
     private static Stream<String> servers(String json) {

@@ -1,0 +1,70 @@
+package io.omnirelay.cli.mesh.services;
+
+import static io.omnirelay.cli.output.Json.quote;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.JoinedIdentity;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Locale;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SDS files of an Envoy. They only name the PEM files, but Envoy reloads PEM files that are named in this way, and
+ * not those that its bootstrap file names.
+ *
+ * @param caFile verifies the registry's nodes
+ * @param workloadCaFile verifies the peers of services
+ */
+record EnvoySecrets(Path certificateFile, Path caFile, Path workloadCaFile) {
+    private static final String SECRET = """
+            resources:
+            - "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret
+              name: %s
+              %s
+            """;
+
+    /** @param directory null: that of the certificate, or the working directory if that one is read-only */
+    static EnvoySecrets write(@Nullable Path directory, Path certificate, Path key, Path ca) {
+        Path beside = Objects.requireNonNull(certificate.toAbsolutePath().getParent());
+        Path into = (directory != null ? directory : Files.isWritable(beside) ? beside : Path.of("")).toAbsolutePath();
+        // Several credentials can share a directory.
+        String stem = String.valueOf(certificate.getFileName()).replaceFirst("\\.pem$", "");
+        EnvoySecrets files = new EnvoySecrets(
+                into.resolve(stem + ".sds.yaml"),
+                into.resolve(stem + "-ca.sds.yaml"),
+                into.resolve(stem + "-peers.sds.yaml"));
+        Path workloadCa = beside.resolve(JoinedIdentity.WORKLOAD_TRUST_FILE);
+        try {
+            Files.createDirectories(into);
+            write(
+                    files.certificateFile,
+                    "meshkit.certificate",
+                    "tls_certificate: {certificate_chain: " + source(certificate) + ", private_key: " + source(key)
+                            + "}");
+            write(files.caFile, "meshkit.ca", trust(ca));
+            write(files.workloadCaFile, "meshkit.workload-ca", trust(Files.exists(workloadCa) ? workloadCa : ca));
+        } catch (IOException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot write Envoy's SDS files to " + into + ": " + e,
+                    "Specify a writable directory with --sds-directory.");
+        }
+        return files;
+    }
+
+    private static void write(Path file, String name, String content) throws IOException {
+        Files.writeString(file, String.format(Locale.ROOT, SECRET, name, content));
+    }
+
+    private static String trust(Path ca) {
+        return "validation_context: {trusted_ca: " + source(ca) + "}";
+    }
+
+    private static String source(Path file) {
+        return "{filename: " + quote(file.toAbsolutePath().toString()) + "}";
+    }
+}
