@@ -44,7 +44,7 @@ final class PeerNameResolver extends NameResolver {
                         client, WatchPeersRequest.newBuilder().setRole(role).build())
                 .handler(new Handler(listener))
                 .start();
-        picker = PeerPicker.of(informer).near(region, zone);
+        picker = PeerPicker.of(informer).near(region, zone).speaking(TRANSPORT);
     }
 
     /** Notifies the channel of the peers, if they have changed. */

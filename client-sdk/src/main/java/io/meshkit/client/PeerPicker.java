@@ -3,6 +3,7 @@ package io.meshkit.client;
 import io.meshkit.api.PeerFitness;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerStatus;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
@@ -27,12 +28,19 @@ public final class PeerPicker {
     private final LongSupplier version;
     private final String region;
     private final String zone;
+    private final List<String> transports;
     private volatile @Nullable Choice choice;
 
     /** What the peers of one version of the cache come down to. */
     private record Choice(long version, List<Peer> candidates) {}
 
     PeerPicker(Supplier<List<Peer>> peers, LongSupplier version, String region, String zone) {
+        this(peers, version, region, zone, List.of());
+    }
+
+    private PeerPicker(
+            Supplier<List<Peer>> peers, LongSupplier version, String region, String zone, List<String> transports) {
+        this.transports = transports;
         this.peers = peers;
         this.version = version;
         this.region = region;
@@ -46,7 +54,34 @@ public final class PeerPicker {
 
     /** The same, preferring peers near by. */
     public PeerPicker near(String region, String zone) {
-        return new PeerPicker(peers, version, region, zone);
+        return new PeerPicker(peers, version, region, zone, transports);
+    }
+
+    /**
+     * The same, among the peers that have an endpoint which the caller can use.
+     *
+     * @param transports some of grpc, http2, http3, http, https and tcp, in order of preference
+     * @throws IllegalArgumentException if there is none
+     */
+    public PeerPicker speaking(String... transports) {
+        if (transports.length == 0) {
+            throw new IllegalArgumentException("name at least one transport, such as http");
+        }
+        return new PeerPicker(peers, version, region, zone, List.of(transports));
+    }
+
+    /**
+     * The endpoint at which to call the peer: that of the most preferred transport, or without {@link #speaking} its
+     * first. Empty if it has none.
+     */
+    public Optional<PeerEndpoint> endpointOf(Peer peer) {
+        return peer.getEndpointsList().stream()
+                .filter(endpoint -> transports.isEmpty() || transports.contains(endpoint.getTransport()))
+                .reduce((best, next) -> rank(next) < rank(best) ? next : best);
+    }
+
+    private int rank(PeerEndpoint endpoint) {
+        return transports.indexOf(endpoint.getTransport());
     }
 
     /** The current candidates, in order of id. */
@@ -64,6 +99,7 @@ public final class PeerPicker {
         List<Peer> serving = all.stream()
                 .filter(peer -> peer.getStatus() == PeerStatus.PEER_STATUS_ALIVE
                         && peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
+                .filter(peer -> transports.isEmpty() || endpointOf(peer).isPresent())
                 .toList();
         Predicate<Peer> here = peer -> !zone.isEmpty() && peer.getZone().equals(zone) && isOfRegion(peer);
         Predicate<Peer> near = peer -> !region.isEmpty() && isOfRegion(peer);

@@ -105,7 +105,7 @@ public final class ShardOwnerOptions {
     /**
      * As {@link #withRegion}: where {@link MeshKitClient#route} sends those who look for a shard's owner.
      *
-     * @param transport http3, http2 or grpc
+     * @param transport grpc, http2, http3, http, https or tcp
      * @param address   host:port
      */
     public ShardOwnerOptions withEndpoint(String transport, String address) {

@@ -19,7 +19,7 @@ public record ShardRoute(String namespace, String shardId, String nodeId, long e
     /**
      * The first address by that transport, as host:port.
      *
-     * @param transport http3, http2 or grpc
+     * @param transport grpc, http2, http3, http, https or tcp
      */
     public Optional<String> address(String transport) {
         return endpoints.stream()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerEndpoint;
 import io.meshkit.v1.PeerHealth;
 import io.meshkit.v1.PeerStatus;
 import java.util.ArrayList;
@@ -60,6 +61,26 @@ class PeerPickerTest {
         assertThat(ids(near)).containsExactly("zone");
         put(peer("zone", "eu", "1").setHealth(PeerHealth.newBuilder().setBackpressure(1)));
         assertThat(ids(near)).containsExactly("region");
+    }
+
+    @Test
+    void speaking_choosesAmongPeersThatCanBeCalled_howeverFarTheyAre() {
+        PeerEndpoint http = PeerEndpoint.newBuilder()
+                .setTransport("http")
+                .setAddress("a:80")
+                .build();
+        PeerEndpoint https = PeerEndpoint.newBuilder()
+                .setTransport("https")
+                .setAddress("a:443")
+                .build();
+        put(peer("near", "eu", "1")
+                .addEndpoints(PeerEndpoint.newBuilder().setTransport("tcp").setAddress("b:1")));
+        put(peer("far", "us", "1").addEndpoints(http).addEndpoints(https));
+        PeerPicker web = picker().speaking("https", "http").near("eu", "1");
+
+        assertThat(ids(web)).containsExactly("far");
+        assertThat(web.pick().flatMap(web::endpointOf)).contains(https);
+        assertThat(web.pick().flatMap(picker()::endpointOf)).contains(http);
     }
 
     @Test

@@ -90,6 +90,9 @@ public record MeshKitProperties(
     public enum Transport {
         HTTP3,
         HTTP2,
-        GRPC
+        GRPC,
+        HTTP,
+        HTTPS,
+        TCP
     }
 }
