@@ -3,24 +3,29 @@ package io.meshkit.server;
 import static io.meshkit.server.process.QuorumFiles.ADMIN_TOKEN;
 import static io.meshkit.server.process.QuorumFiles.READER_TOKEN;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.grpc.Status;
+import io.grpc.ManagedChannel;
 import io.grpc.health.v1.HealthCheckRequest;
 import io.grpc.health.v1.HealthCheckResponse;
 import io.grpc.health.v1.HealthGrpc;
 import io.grpc.reflection.v1.ServerReflectionGrpc;
 import io.grpc.reflection.v1.ServerReflectionRequest;
 import io.grpc.reflection.v1.ServerReflectionResponse;
-import io.grpc.stub.StreamObserver;
+import io.grpc.reflection.v1.ServiceResponse;
+import io.grpc.stub.ClientCalls;
+import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
+import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.client.OmniRelayChannel;
 import java.net.http.HttpResponse;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** One node, asked by a REST client that knows nothing of ours. */
 class RestTest {
@@ -181,40 +186,44 @@ class RestTest {
                 .contains("meshkit_raft_replica_read_rounds");
     }
 
-    @Test
-    void reflection_withoutACredential_isRefusedAndHealthIsOpen() throws Exception {
-        var anonymous = ServerReflectionGrpc.newStub(quorum.channel("node-1"));
+    @ParameterizedTest
+    @CsvSource({"grpc, v1", "grpc, v1alpha", "https, v1", "https, v1alpha"})
+    void reflection_needsACredential_butHealthIsOpen(String port, String version) throws Exception {
+        QuorumFiles.Member member = quorum.member("node-1");
+        ManagedChannel channel = OmniRelayChannel.builder(
+                        "127.0.0.1", port.equals("grpc") ? member.grpc() : member.https())
+                .tls(TlsMaterial.trusting(quorum.files().clientCaPem()))
+                .build();
+        try {
+            var anonymous = ServerReflectionGrpc.newStub(channel);
+            var reader = TestQuorum.as(READER_TOKEN, anonymous);
+            var list = ServerReflectionRequest.newBuilder().setListServices("");
 
-        assertThat(firstAnswer(anonymous)).isEqualTo(Status.Code.UNAUTHENTICATED);
-        assertThat(firstAnswer(TestQuorum.as(READER_TOKEN, anonymous))).isEqualTo(Status.Code.OK);
-        assertThat(HealthGrpc.newBlockingStub(quorum.channel("node-1"))
-                        .check(HealthCheckRequest.getDefaultInstance())
-                        .getStatus())
-                .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+            assertThatThrownBy(() -> reflect(anonymous, version, list)).hasMessageContaining("UNAUTHENTICATED");
+            assertThat(reflect(reader, version, list).getListServicesResponse().getServiceList())
+                    .extracting(ServiceResponse::getName)
+                    .contains("meshkit.v1.PeerService", "grpc.reflection." + version + ".ServerReflection");
+            assertThat(reflect(
+                                    reader,
+                                    version,
+                                    ServerReflectionRequest.newBuilder().setFileContainingSymbol("meshkit.v1.Peer"))
+                            .hasFileDescriptorResponse())
+                    .isTrue();
+            assertThat(HealthGrpc.newBlockingStub(channel)
+                            .check(HealthCheckRequest.getDefaultInstance())
+                            .getStatus())
+                    .isEqualTo(HealthCheckResponse.ServingStatus.SERVING);
+        } finally {
+            channel.shutdownNow();
+        }
     }
 
-    private static Status.Code firstAnswer(ServerReflectionGrpc.ServerReflectionStub stub) throws Exception {
-        CompletableFuture<Status.Code> answer = new CompletableFuture<>();
-        StreamObserver<ServerReflectionRequest> requests =
-                stub.serverReflectionInfo(new StreamObserver<ServerReflectionResponse>() {
-                    @Override
-                    public void onNext(ServerReflectionResponse response) {
-                        answer.complete(Status.Code.OK);
-                    }
-
-                    @Override
-                    public void onError(Throwable failure) {
-                        answer.complete(Status.fromThrowable(failure).getCode());
-                    }
-
-                    @Override
-                    public void onCompleted() {
-                        answer.complete(Status.Code.CANCELLED);
-                    }
-                });
-        requests.onNext(ServerReflectionRequest.newBuilder().setListServices("").build());
-        Status.Code code = answer.get(10, TimeUnit.SECONDS);
-        requests.onCompleted();
-        return code;
+    /** Both versions have the same messages. */
+    private static ServerReflectionResponse reflect(
+            ServerReflectionGrpc.ServerReflectionStub stub, String version, ServerReflectionRequest.Builder request) {
+        var method = ServerReflectionGrpc.getServerReflectionInfoMethod().toBuilder()
+                .setFullMethodName("grpc.reflection." + version + ".ServerReflection/ServerReflectionInfo")
+                .build();
+        return ClientCalls.blockingUnaryCall(stub.getChannel(), method, stub.getCallOptions(), request.build());
     }
 }

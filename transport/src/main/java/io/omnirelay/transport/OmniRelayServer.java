@@ -14,6 +14,7 @@ import io.omnirelay.transport.http.InFlight;
 import io.omnirelay.transport.http.RequestStreams;
 import io.omnirelay.transport.http3.Http3Listener;
 import io.omnirelay.transport.http3.Http3Options;
+import io.omnirelay.transport.internal.Reflection;
 import io.omnirelay.transport.rest.RestDispatcher;
 import io.omnirelay.transport.session.SessionService;
 import io.omnirelay.transport.tls.ListenerTls;
@@ -340,6 +341,7 @@ public final class OmniRelayServer implements AutoCloseable {
             ProbeInterval probes = new ProbeInterval();
             ServerServiceDefinition healthChecks = ServerInterceptors.intercept(health.getHealthService(), probes);
             bridged.add(healthChecks);
+            bridged.addAll(Reflection.services(reflectionGuard, bridged));
             InFlight inFlight = new InFlight(limits.requestsInFlightMax());
             BodyBudget budget = new BodyBudget(limits.requestBodyBytesInFlightMax());
             RestDispatcher rest = new RestDispatcher(services, routes, limits, inFlight, cors, events, runner);

@@ -2,11 +2,9 @@ package io.omnirelay.transport.grpc;
 
 import io.grpc.Server;
 import io.grpc.ServerInterceptor;
-import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
-import io.grpc.protobuf.services.ProtoReflectionServiceV1;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -20,6 +18,7 @@ import io.omnirelay.transport.http.ConnectionLimit;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.Http2Floods;
 import io.omnirelay.transport.internal.Established;
+import io.omnirelay.transport.internal.Reflection;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -125,7 +124,7 @@ public final class GrpcListener {
                 .intercept(marks)
                 .addServices(services.stream().toList())
                 .addService(health)
-                .addService(ServerInterceptors.intercept(ProtoReflectionServiceV1.newInstance(), reflectionGuard));
+                .addServices(Reflection.services(reflectionGuard));
         try {
             return new GrpcListener(builder.build().start(), open);
         } catch (IOException e) {

@@ -15,7 +15,8 @@ import java.util.TreeMap;
 public final class OpenApi {
     private static final List<String> METHODS = List.of("get", "put", "post", "patch", "delete");
     private static final String CONVENTIONS = """
-            Every body is JSON or, with content type `application/x-protobuf`, the message of that name.
+            Every body is JSON or, with content type `application/x-protobuf`, the message that \
+            `x-protobuf-message` names.
 
             - 64-bit integers are JSON numbers. All of them (revisions, versions, positions) are below 2^53, so no \
             reader loses digits.

@@ -23,7 +23,6 @@ import java.util.TreeMap;
 final class Operations {
     private static final String JSON = "application/json";
     private static final String MERGE_PATCH = "application/merge-patch+json";
-    private static final String PROTOBUF = "application/x-protobuf";
     private static final String EVENTS = "text/event-stream";
 
     private final Comments comments;
@@ -217,11 +216,14 @@ final class Operations {
                         .anyMatch(path -> path.header().equals("etag"));
     }
 
-    /** JSON by its schema; protobuf, which JSON Schema cannot describe, by the name of its message. */
+    /**
+     * JSON by its schema. Protobuf gets only the name of its message: generators of clients merge the types of all media
+     * types, and one that JSON Schema cannot describe would leave the body without a type.
+     */
     private static Map<String, Object> content(Descriptor type, Map<String, Object> schema) {
-        Map<String, Object> content = JsonValues.object(JSON, JsonValues.object("schema", schema));
-        content.put(PROTOBUF, JsonValues.object("x-protobuf-message", type.getFullName()));
-        return content;
+        Map<String, Object> json = JsonValues.object("schema", schema);
+        json.put("x-protobuf-message", type.getFullName());
+        return JsonValues.object(JSON, json);
     }
 
     private static String withoutPrefix(String name, String prefix) {

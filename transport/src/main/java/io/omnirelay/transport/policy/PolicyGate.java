@@ -15,6 +15,7 @@ import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
 import io.omnirelay.transport.NegotiatedTransport.Style;
 import io.omnirelay.transport.Route;
+import io.omnirelay.transport.internal.Reflection;
 import io.omnirelay.transport.policy.TransportPolicy.Verdict;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
@@ -54,7 +55,9 @@ public final class PolicyGate implements ServerInterceptor {
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         NegotiatedTransport negotiated = call.getAttributes().get(NegotiatedTransport.KEY);
-        String service = call.getMethodDescriptor().getServiceName();
+        String called = call.getMethodDescriptor().getServiceName();
+        // Both versions of reflection are one endpoint, so that a rule for it cannot be evaded.
+        String service = Reflection.V1_ALPHA.equals(called) ? Reflection.V1 : called;
         if (negotiated == null || service == null || !policy.covers(service)) {
             return next.startCall(call, headers);
         }

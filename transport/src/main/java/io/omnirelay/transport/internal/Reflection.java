@@ -1,0 +1,102 @@
+package io.omnirelay.transport.internal;
+
+import io.grpc.Context;
+import io.grpc.Contexts;
+import io.grpc.InternalServer;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.protobuf.services.ProtoReflectionService;
+import io.grpc.protobuf.services.ProtoReflectionServiceV1;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** gRPC server reflection in both of its versions. Many tools know only v1alpha. */
+public final class Reflection {
+    public static final String V1 = "grpc.reflection.v1.ServerReflection";
+    public static final String V1_ALPHA = "grpc.reflection.v1alpha.ServerReflection";
+
+    private Reflection() {}
+
+    /** The services for a server of grpc-java, which they describe. */
+    @SuppressWarnings("deprecation") // The class of v1alpha.
+    public static List<ServerServiceDefinition> services(List<ServerInterceptor> guard) {
+        return Stream.of(ProtoReflectionServiceV1.newInstance(), ProtoReflectionService.newInstance())
+                .map(service -> ServerInterceptors.intercept(service, guard))
+                .toList();
+    }
+
+    /** The services for calls that do not come through a server of grpc-java. They describe the others and themselves. */
+    public static List<ServerServiceDefinition> services(
+            List<ServerInterceptor> guard, List<ServerServiceDefinition> others) {
+        List<ServerServiceDefinition> all = new ArrayList<>(others);
+        Server described = new Listing(all);
+        List<ServerInterceptor> chain = new ArrayList<>();
+        chain.add(new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+                // grpc-java's reflection takes its server only from the context.
+                Context context = Context.current().withValue(InternalServer.SERVER_CONTEXT_KEY, described);
+                return Contexts.interceptCall(context, call, headers, next);
+            }
+        });
+        chain.addAll(guard);
+        List<ServerServiceDefinition> reflection = services(chain);
+        all.addAll(reflection);
+        return reflection;
+    }
+
+    /** A list of services in the form in which reflection reads it. It listens nowhere, and has nothing to stop. */
+    private static final class Listing extends Server {
+        private final List<ServerServiceDefinition> services;
+
+        Listing(List<ServerServiceDefinition> services) {
+            this.services = services;
+        }
+
+        @Override
+        public List<ServerServiceDefinition> getImmutableServices() {
+            return services;
+        }
+
+        @Override
+        public Server start() {
+            return this;
+        }
+
+        @Override
+        public Server shutdown() {
+            return this;
+        }
+
+        @Override
+        public Server shutdownNow() {
+            return this;
+        }
+
+        @Override
+        public boolean isShutdown() {
+            return true;
+        }
+
+        @Override
+        public boolean isTerminated() {
+            return true;
+        }
+
+        @Override
+        public boolean awaitTermination(long timeout, TimeUnit unit) {
+            return true;
+        }
+
+        @Override
+        public void awaitTermination() {}
+    }
+}
