@@ -51,7 +51,7 @@ class DnsIT {
     static void start(@TempDir Path directory) throws Exception {
         region = new MemoryRegion(directory, "eu");
         dig = new Dig(TestPorts.find(1).getFirst());
-        region.start("dns.port=" + dig.port(), "dns.domain=mesh.test.", "dns.udp-bytes-max=4096");
+        region.start("dns.port=" + dig.port(), "dns.domain=mesh.test.", "dns.udp-bytes-max=2048");
         region.client
                 .clusters()
                 .create(
@@ -162,7 +162,7 @@ class DnsIT {
         assertThat(dig.ask("+ignore +noedns " + many)).contains("flags: qr aa tc rd;", "ANSWER: 29,");
         assertThat(dig.ask("+ignore +bufsize=1232 " + many)).contains(" tc ", "ANSWER: 73,");
         assertThat(dig.ask("+ignore +bufsize=4096 " + many)).contains("flags: qr aa rd;", "ANSWER: 90,");
-        assertThat(dig.ask("+ignore +bufsize=8192 " + many + " SRV")).contains(" tc ", "ANSWER: 89,");
+        assertThat(dig.ask("+ignore +bufsize=8192 " + many + " SRV")).contains(" tc ", "ANSWER: 46,");
         assertThat(dig.answers(many)).hasSize(90).isNotEqualTo(dig.answers(many));
     }
 

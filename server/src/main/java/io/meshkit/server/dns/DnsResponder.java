@@ -82,8 +82,7 @@ final class DnsResponder {
         }
         metrics.counter("meshkit_dns_queries_total{code=\"" + Rcode.string(code) + "\"}")
                 .inc();
-        // Leaves out the additional records that do not fit.
-        return Optional.of(response.toWire(bytesMax));
+        return Optional.of(response.toWire());
     }
 
     private static @Nullable Message parse(byte[] wire) {
@@ -124,10 +123,14 @@ final class DnsResponder {
         Answer answer = found.orElse(Answer.EMPTY);
         response.getHeader().setFlag(Flags.AA);
         if (answer.size() == 0) {
-            response.addRecord(zone.authority(), Section.AUTHORITY);
+            fill(response, Section.AUTHORITY, Answer.of(List.of(zone.authority())), bytesMax);
             return found.isPresent() ? Rcode.NOERROR : Rcode.NXDOMAIN;
         }
-        List<Record> records = new ArrayList<>(fit(answer, response, bytesMax));
+        List<Record> records = new ArrayList<>(fill(response, Section.ANSWER, answer, bytesMax));
+        if (records.size() < answer.size()) {
+            // The response keeps its records, for resolvers that do not ask again by TCP.
+            response.getHeader().setFlag(Flags.TC);
+        }
         Set<Record> addresses = new LinkedHashSet<>();
         for (Record record : records) {
             Name target = record.getAdditionalName();
@@ -139,31 +142,34 @@ final class DnsResponder {
         // Many clients use only the first record.
         Collections.shuffle(records, ThreadLocalRandom.current());
         records.sort(Comparator.comparingInt(record -> record instanceof SRVRecord srv ? srv.getPriority() : 0));
-        setAnswers(response, records);
-        addresses.forEach(address -> response.addRecord(address, Section.ADDITIONAL));
+        set(response, Section.ANSWER, records);
+        fill(response, Section.ADDITIONAL, Answer.of(List.copyOf(addresses)), bytesMax);
         return Rcode.NOERROR;
     }
 
-    /** As many records as fit. A truncated response keeps them, for resolvers that do not ask again by TCP. */
-    private static List<Record> fit(Answer answer, Message response, int bytesMax) {
+    /**
+     * Puts as many records into the section as fit. dnsjava's own truncation would drop all records of a name.
+     *
+     * @return those records
+     */
+    private static List<Record> fill(Message response, int section, Answer answer, int bytesMax) {
         int fits = 0;
         int tooMany = answer.size() + 1;
         for (int count = answer.size(); count > fits; count = (fits + tooMany) / 2) {
-            setAnswers(response, answer.first().apply(count));
+            set(response, section, answer.first().apply(count));
             if (response.toWire().length <= bytesMax) {
                 fits = count;
             } else {
                 tooMany = count;
             }
         }
-        if (fits < answer.size()) {
-            response.getHeader().setFlag(Flags.TC);
-        }
-        return answer.first().apply(fits);
+        List<Record> records = answer.first().apply(fits);
+        set(response, section, records);
+        return records;
     }
 
-    private static void setAnswers(Message response, List<Record> records) {
-        response.removeAllRecords(Section.ANSWER);
-        records.forEach(record -> response.addRecord(record, Section.ANSWER));
+    private static void set(Message response, int section, List<Record> records) {
+        response.removeAllRecords(section);
+        records.forEach(record -> response.addRecord(record, section));
     }
 }
