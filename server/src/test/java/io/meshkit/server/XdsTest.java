@@ -199,7 +199,7 @@ class XdsTest {
                 .setTls(ServiceTls.newBuilder().setServerName("pay.example").setCaFile("/public.pem")));
         status();
         ads.node.getMetadataBuilder().putFields("meshkit.certificate", Values.of("/own.yaml"));
-        ads.node.getMetadataBuilder().putFields("meshkit.workload-ca", Values.of("/peers.yaml"));
+        ads.node.getMetadataBuilder().putFields("meshkit.ca", Values.of("/peers.yaml"));
 
         Map<String, Message> clusters = ads.want("cluster").accept("cluster").holds();
         assertThat(tls(clusters.get("orders")).getSni()).isEqualTo("orders.example");

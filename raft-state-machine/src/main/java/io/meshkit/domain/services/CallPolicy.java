@@ -108,7 +108,7 @@ public final class CallPolicy {
                                 || ABSOLUTE_PATH.matcher(tls.getCaFile()).matches(),
                         "service.tls.caFile",
                         "not an absolute path: " + Check.shown(tls.getCaFile()),
-                        "for example /etc/ssl/certs/ca-certificates.crt; or leave it out, for the CAs of workloads")
+                        "for example /etc/ssl/certs/ca-certificates.crt; or leave it out, for the registry's CA")
                 .that(
                         tls.getCaFile().isEmpty()
                                 || !tls.getServerName().isEmpty()

@@ -4,7 +4,7 @@ import com.google.protobuf.Value;
 import io.envoyproxy.envoy.config.core.v3.Node;
 
 /**
- * Where a client has its certificate and the CAs of workloads, as the metadata in its bootstrap file says.
+ * Where a client has its certificate and the registry's CA, as the metadata in its bootstrap file says.
  *
  * @param ownCredentials the client is gRPC, whose channels bring their own TLS and which rejects clusters that use SDS
  * @param certificateFile an SDS file; empty: the secret is a static one
@@ -14,7 +14,7 @@ record ClientSecrets(boolean ownCredentials, String certificateFile, String caFi
     static final ClientSecrets NONE = new ClientSecrets(true, "", "");
 
     static final String CERTIFICATE = "meshkit.certificate";
-    static final String CA = "meshkit.workload-ca";
+    static final String CA = "meshkit.ca";
 
     private static final int PATH_LENGTH_MAX = 4_096;
 

@@ -4,7 +4,6 @@ import static io.omnirelay.cli.output.Json.quote;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.JoinedIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The SDS files of an Envoy. They only name the PEM files, but Envoy reloads PEM files that are named in this way, and
  * not those that its bootstrap file names.
- *
- * @param caFile verifies the registry's nodes
- * @param workloadCaFile verifies the peers of services
  */
-record EnvoySecrets(Path certificateFile, Path caFile, Path workloadCaFile) {
+record EnvoySecrets(Path certificateFile, Path caFile) {
     private static final String SECRET = """
             resources:
             - "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.Secret
@@ -33,11 +29,7 @@ record EnvoySecrets(Path certificateFile, Path caFile, Path workloadCaFile) {
         Path into = (directory != null ? directory : Files.isWritable(beside) ? beside : Path.of("")).toAbsolutePath();
         // Several credentials can share a directory.
         String stem = String.valueOf(certificate.getFileName()).replaceFirst("\\.pem$", "");
-        EnvoySecrets files = new EnvoySecrets(
-                into.resolve(stem + ".sds.yaml"),
-                into.resolve(stem + "-ca.sds.yaml"),
-                into.resolve(stem + "-peers.sds.yaml"));
-        Path workloadCa = beside.resolve(JoinedIdentity.WORKLOAD_TRUST_FILE);
+        EnvoySecrets files = new EnvoySecrets(into.resolve(stem + ".sds.yaml"), into.resolve(stem + "-ca.sds.yaml"));
         try {
             Files.createDirectories(into);
             write(
@@ -45,8 +37,7 @@ record EnvoySecrets(Path certificateFile, Path caFile, Path workloadCaFile) {
                     "meshkit.certificate",
                     "tls_certificate: {certificate_chain: " + source(certificate) + ", private_key: " + source(key)
                             + "}");
-            write(files.caFile, "meshkit.ca", trust(ca));
-            write(files.workloadCaFile, "meshkit.workload-ca", trust(Files.exists(workloadCa) ? workloadCa : ca));
+            write(files.caFile, "meshkit.ca", "validation_context: {trusted_ca: " + source(ca) + "}");
         } catch (IOException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
@@ -58,10 +49,6 @@ record EnvoySecrets(Path certificateFile, Path caFile, Path workloadCaFile) {
 
     private static void write(Path file, String name, String content) throws IOException {
         Files.writeString(file, String.format(Locale.ROOT, SECRET, name, content));
-    }
-
-    private static String trust(Path ca) {
-        return "validation_context: {trusted_ca: " + source(ca) + "}";
     }
 
     private static String source(Path file) {

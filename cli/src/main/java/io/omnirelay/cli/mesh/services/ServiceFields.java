@@ -111,7 +111,7 @@ final class ServiceFields {
     @Option(
             names = "--tls-ca-file",
             paramLabel = "PATH",
-            description = "The trusted CAs, as a file on the machine of each Envoy. Default: the CAs of workloads.")
+            description = "The trusted CAs, as a file on the machine of each Envoy. Default: the registry's CA.")
     @Nullable
     String caFile;
 

@@ -137,8 +137,7 @@ record XdsBootstrap(
                     nodes,
                     path(secrets.certificateFile()),
                     path(secrets.caFile()),
-                    names,
-                    path(secrets.workloadCaFile()));
+                    names);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

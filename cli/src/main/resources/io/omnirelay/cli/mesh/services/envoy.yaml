@@ -4,7 +4,7 @@ node:
   cluster: meshkit
   locality: {region: %2$s, zone: %3$s}
   # The registry refers to these SDS files in the clusters of services that use TLS.
-  metadata: {meshkit.certificate: %5$s, meshkit.workload-ca: %8$s}
+  metadata: {meshkit.certificate: %5$s, meshkit.ca: %6$s}
 dynamic_resources:
   ads_config:
     api_type: DELTA_GRPC

@@ -1,11 +1,11 @@
 package io.omnirelay.cli.mesh.services;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonParser;
-import com.google.protobuf.Struct;
 import com.google.protobuf.util.JsonFormat;
 import io.envoyproxy.envoy.config.bootstrap.v3.Bootstrap;
 import io.envoyproxy.envoy.extensions.filters.http.router.v3.Router;
@@ -55,7 +55,6 @@ class XdsBootstrapTest {
     @Test
     void envoy_hasOnlyWhatEnvoysProtosKnow_andKeepsTextsAsTheyAre() throws Exception {
         Path certificate = directory.resolve(ODD);
-        Path workloadCa = Files.createFile(directory.resolve("workload-ca.pem"));
         Object yaml = new Yaml().load(of("envoy", certificate));
         Bootstrap.Builder bootstrap = Bootstrap.newBuilder();
         JsonFormat.parser()
@@ -88,15 +87,10 @@ class XdsBootstrapTest {
                         .getTrustedCa()
                         .getFilename())
                 .isEqualTo("/ca");
-        Struct metadata = bootstrap.getNode().getMetadata();
-        assertThat(metadata.getFieldsMap()).containsOnlyKeys("meshkit.certificate", "meshkit.workload-ca");
-        assertThat(secret(
-                                "meshkit.workload-ca",
-                                metadata.getFieldsOrThrow("meshkit.workload-ca").getStringValue())
-                        .getValidationContext()
-                        .getTrustedCa()
-                        .getFilename())
-                .isEqualTo(workloadCa.toString());
+        assertThat(bootstrap.getNode().getMetadata().getFieldsMap())
+                .containsOnlyKeys("meshkit.certificate", "meshkit.ca")
+                .allSatisfy((name, file) -> assertThatCode(() -> secret(name, file.getStringValue()))
+                        .doesNotThrowAnyException());
         assertThat(validation.getDefaultValidationContext().getMatchTypedSubjectAltNamesList())
                 .extracting(name -> name.getSanType() + " " + name.getMatcher().getExact())
                 .containsExactly("DNS one.example", "IP_ADDRESS ::1");
