@@ -50,7 +50,7 @@ class PeerHandlersTest {
                                         .setAddress("h:1"))
                                 .build()),
                         INVALID_REQUEST,
-                        "http3, http2 or grpc"),
+                        "grpc, http2, http3, http, https or tcp"),
                 Refusal.of(
                         "register: bad address",
                         Make.register(p().addEndpoints(PeerEndpoint.newBuilder()

@@ -295,6 +295,7 @@ class ImportExportTest {
 
     @Test
     void export_keepsEndpointsAndCallPolicies() throws Exception {
+        registry.upgraded();
         assertThat(cli.run("mesh", "peers", "register", "db", "--endpoint", "tcp=h:1", "--endpoint", "https=h:2")
                         .exitCode())
                 .isZero();
@@ -308,7 +309,7 @@ class ImportExportTest {
         assertThat(importing().out()).contains("2 created");
         assertThat(importing().out()).contains("2 unchanged");
         assertThat(cli.run("mesh", "services", "get", "copy", "-o", "yaml").out())
-                .contains("tls: {}", "1.500s");
+                .contains("tls:", "serverName", "1.500s");
     }
 
     @Test
