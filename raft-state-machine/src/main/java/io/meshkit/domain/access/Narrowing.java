@@ -24,6 +24,10 @@ record Narrowing(
         List<String> peerRoles,
         LabelSelector selector,
         String selectorText) {
+    /** The reads whose field {@code name} limits them to one config document. */
+    private static final List<String> OF_ONE_CONFIG =
+            List.of("GetConfig", "GetConfigVersion", "ListConfigHistory", "WatchConfig");
+
     /** The limits of the binding; null if it applies everywhere. */
     static @Nullable Narrowing of(Binding binding) {
         String text = binding.getLabelSelector().strip();
@@ -83,7 +87,7 @@ record Narrowing(
     boolean coversFilter(Message request, VerbRule rule) {
         boolean now = rule.kind() == VerbKind.VERB_KIND_READ && rule.verb().startsWith("List");
         return (namespaces.isEmpty() || namespaces.contains(text(request, "namespace")))
-                && (configs.isEmpty() || (rule.verb().equals("WatchConfig") && names(text(request, "name"))))
+                && (configs.isEmpty() || (OF_ONE_CONFIG.contains(rule.verb()) && names(text(request, "name"))))
                 && (peerRoles.isEmpty() || peerRoles.contains(peerRole(request)))
                 && (clusters.isEmpty() || (now && clusters.contains(text(request, "cluster_id"))))
                 && (selectorText.isEmpty() || (now && selects(text(request, "label_selector"))));

@@ -1,5 +1,15 @@
 package io.meshkit.domain.config;
 
+import java.nio.charset.StandardCharsets;
+
+import java.util.List;
+
+import java.util.Map;
+
+import io.meshkit.v1.ConfigFormat;
+
+import io.meshkit.v1.ConfigText;
+
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.meshkit.api.ErrorCode;
@@ -12,8 +22,75 @@ final class ConfigChecks {
 
     /** @param field the request's field that holds the document or patch */
     static void document(String field, Struct document, Check check) {
-        check.atMost(DomainLimits.CONFIG_BYTES_MAX, document.getSerializedSize(), field, "bytes");
         members(field, document, 1, check);
+        if (!check.isClean()) {
+            return;
+        }
+        size(field, jsonBytes(document), "bytes or more as compact JSON", check);
+        if (document.getSerializedSize() > DomainLimits.CONFIG_ENCODED_BYTES_MAX) {
+            check.fail(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    field,
+                    "the document has so many values that it needs " + document.getSerializedSize()
+                            + " bytes as a structured document, at most " + DomainLimits.CONFIG_ENCODED_BYTES_MAX
+                            + " are allowed",
+                    "store it as a text document, or split it into several documents");
+        }
+    }
+
+    /** The lower limit that members of earlier releases apply. */
+    static void documentAtLevel2(String field, Struct document, Check check) {
+        check.atMost(DomainLimits.CONFIG_ENCODED_BYTES_MAX_AT_LEVEL_2, document.getSerializedSize(), field, "bytes");
+    }
+
+    static void text(ConfigText text, Check check) {
+        check.that(
+                text.getFormat() != ConfigFormat.UNRECOGNIZED,
+                "text.format",
+                "the format is unknown",
+                "use TEXT, YAML, JSON or PROPERTIES");
+        size("text.content", text.getContentBytes().size(), "bytes", check);
+    }
+
+    private static void size(String field, long bytes, String unit, Check check) {
+        if (bytes > DomainLimits.CONFIG_BYTES_MAX) {
+            check.fail(
+                    ErrorCode.LIMIT_EXCEEDED,
+                    field,
+                    "the document has " + bytes + " " + unit + ", at most " + DomainLimits.CONFIG_BYTES_MAX + " ("
+                            + (DomainLimits.CONFIG_BYTES_MAX >> 10) + " KiB) are allowed",
+                    "split it into several documents");
+        }
+    }
+
+    /** The size as compact JSON, without escapes, and with three bytes for each number that is not a small integer. */
+    private static long jsonBytes(Struct struct) {
+        long bytes = 1 + Math.max(1, struct.getFieldsCount());
+        for (Map.Entry<String, Value> member : struct.getFieldsMap().entrySet()) {
+            bytes += member.getKey().getBytes(StandardCharsets.UTF_8).length + 3 + jsonBytes(member.getValue());
+        }
+        return bytes;
+    }
+
+    private static long jsonBytes(Value value) {
+        return switch (value.getKindCase()) {
+            case STRUCT_VALUE -> jsonBytes(value.getStructValue());
+            case LIST_VALUE -> {
+                List<Value> items = value.getListValue().getValuesList();
+                yield 1
+                        + Math.max(1, items.size())
+                        + items.stream().mapToLong(ConfigChecks::jsonBytes).sum();
+            }
+            case STRING_VALUE -> 2 + value.getStringValueBytes().size();
+            case NUMBER_VALUE -> {
+                double number = value.getNumberValue();
+                yield Math.abs(number) < 1e15 && number == Math.rint(number)
+                        ? Long.toString((long) number).length()
+                        : 3;
+            }
+            case BOOL_VALUE -> value.getBoolValue() ? 4 : 5;
+            case NULL_VALUE, KIND_NOT_SET -> 4;
+        };
     }
 
     private static void members(String field, Struct struct, int depth, Check check) {

@@ -1,5 +1,17 @@
 package io.meshkit.domain.config;
 
+import io.meshkit.domain.kernel.FeatureLevel;
+
+import io.meshkit.domain.validation.Errors;
+
+import io.meshkit.api.ErrorCode;
+
+import java.util.Map;
+
+import io.meshkit.v1.ConfigFormat;
+
+import io.meshkit.v1.PutConfigRequest;
+
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
 import com.google.protobuf.Struct;
@@ -23,6 +35,13 @@ public final class ConfigHandlers {
 
     public static List<CommandHandler<?>> all() {
         return List.of(
+                RecordHandler.creating(
+                        CONFIG,
+                        PutConfigRequest.getDefaultInstance(),
+                        ConfigMutationResponse.getDefaultInstance(),
+                        request -> CONFIG.ref(request.getName()),
+                        ConfigHandlers::checkPut,
+                        ConfigHandlers::put),
                 RecordHandler.creating(
                         CONFIG,
                         PatchConfigRequest.getDefaultInstance(),
@@ -50,22 +69,73 @@ public final class ConfigHandlers {
         ConfigChecks.document("patch", request.getPatch(), check);
     }
 
+    private static void checkPut(PutConfigRequest request, Check check) {
+        check.id("name", request.getName())
+                .that(
+                        request.hasDocument() != request.hasText(),
+                        "document",
+                        "exactly one of document and text is required",
+                        "send {\"document\": {…}} or {\"text\": {\"format\": …, \"content\": …}}")
+                .that(
+                        !request.hasText() || !CONFIG.isObeyed(request.getName()),
+                        "text",
+                        "the registry reads " + request.getName() + " itself, so it cannot be a text document",
+                        "store it as a structured document, with --format structured");
+        Labels.check(request.getSetLabelsMap(), "setLabels", request.getRemoveLabelsList(), "removeLabels", check);
+        ConfigChecks.document("document", request.getDocument(), check);
+        ConfigChecks.text(request.getText(), check);
+    }
+
+    private static Decision<ConfigDocument> put(
+            CommandContext context, PutConfigRequest request, @Nullable ConfigDocument current) {
+        ConfigDocument.Builder config = changing(current, request.getName());
+        if (request.hasDocument()) {
+            config.clearText().setDocument(request.getDocument());
+        } else {
+            config.clearDocument().setText(request.getText());
+            if (request.getText().getFormat() == ConfigFormat.CONFIG_FORMAT_UNSPECIFIED) {
+                config.getTextBuilder().setFormat(ConfigFormat.CONFIG_FORMAT_TEXT);
+            }
+        }
+        return labelled(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), new Check());
+    }
+
     private static Decision<ConfigDocument> patch(
             CommandContext context, PatchConfigRequest request, @Nullable ConfigDocument current) {
-        ConfigDocument.Builder config =
-                current == null ? ConfigDocument.newBuilder().setName(nameOf(request)) : current.toBuilder();
-        Struct merged = MergePatch.apply(config.getDocument(), request.getPatch());
+        ConfigDocument.Builder config = changing(current, nameOf(request));
         Check check = new Check();
-        ConfigChecks.document("document", merged, check);
-        config.setMeta(Labels.change(
-                config.getMeta(), request.getSetLabelsMap(), request.getRemoveLabelsList(), "setLabels", check));
-        if (check.error().isPresent()) {
-            return Decision.refuse(check.error().get());
+        if (!config.hasText()) {
+            config.setDocument(MergePatch.apply(config.getDocument(), request.getPatch()));
+            if (context.featureLevel() < FeatureLevel.CONFIG_FILES) {
+                ConfigChecks.documentAtLevel2("patch", request.getPatch(), check);
+                ConfigChecks.documentAtLevel2("document", config.getDocument(), check);
+            }
+            ConfigChecks.document("document", config.getDocument(), check);
+        } else if (request.getPatch().getFieldsCount() > 0) {
+            return Decision.refuse(Errors.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "config " + config.getName() + " is a text document, which cannot be patched",
+                    "replace it with PutConfig, omnirelay mesh config put or omnirelay mesh config edit"));
         }
-        return context.rules()
-                .check(config.getName(), merged, context.timeMs())
+        return labelled(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), check);
+    }
+
+    private static ConfigDocument.Builder changing(@Nullable ConfigDocument current, String name) {
+        return current == null ? ConfigDocument.newBuilder().setName(name) : current.toBuilder();
+    }
+
+    /** Changes the labels, and stores the document unless the check or the document's own rules have failed. */
+    private static Decision<ConfigDocument> labelled(
+            CommandContext context,
+            ConfigDocument.Builder config,
+            Map<String, String> set,
+            List<String> removed,
+            Check check) {
+        config.setMeta(Labels.change(config.getMeta(), set, removed, "setLabels", check));
+        return check.error()
+                .or(() -> context.rules().check(config.getName(), config.getDocument(), context.timeMs()))
                 .<Decision<ConfigDocument>>map(Decision::refuse)
-                .orElseGet(() -> Decision.put(config.setDocument(merged).build()));
+                .orElseGet(() -> Decision.put(config.build()));
     }
 
     private static String nameOf(PatchConfigRequest request) {

@@ -37,6 +37,8 @@ public final class FeatureLevel {
     public static final int RELEASE_AFTER_CLAIM = 3;
     /** Peers are indexed by role, by label and by the time they left. Those that left long ago can be removed. */
     public static final int PEER_INDEXES = 3;
+    /** Config documents can be larger, and their last versions outlive the journal. */
+    public static final int CONFIG_FILES = 3;
 
     /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
     public static final int NEWEST = 3;

@@ -1,5 +1,7 @@
 package io.meshkit.domain.kernel;
 
+import io.meshkit.domain.records.ConfigHistory;
+
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
@@ -14,7 +16,7 @@ import java.util.List;
 
 /**
  * Removes the oldest part of the journal: rows, their indexes, and the shard histories of the same revisions. Stored
- * outcomes that refer to a removed row get their own copy of the record.
+ * outcomes that refer to a removed row get their own copy of the record, and recent config versions are kept.
  *
  * <p>Bounded per command, so that no entry blocks the apply thread for long. The newest journal entry is kept, and so
  * is the last history row of each shard, which holds its owner epoch. The hash before the oldest kept entry is stored,
@@ -47,6 +49,9 @@ final class JournalCompaction {
             return;
         }
         removed.forEach(entry -> remove(overlay, entry));
+        if (counters.featureLevel >= FeatureLevel.CONFIG_FILES) {
+            ConfigHistory.keep(overlay, removed);
+        }
         AuditEntry last = removed.getLast();
         counters.journalBytes = Math.max(0, counters.journalBytes - bytes);
         counters.auditBaseHash = last.getHash();

@@ -48,6 +48,10 @@ final class ActionPolicies implements Policies {
 
     /** Whether the policy names the RPC, exactly or by its prefix. */
     static boolean names(ActionPolicy policy, String verb) {
+        // Policies that protect documents may have been written when a patch was the only way to change one.
+        if (verb.equals("PutConfig") && names(policy, "PatchConfig")) {
+            return true;
+        }
         for (String named : policy.getVerbsList()) {
             if (named.endsWith(ANY) ? verb.startsWith(named.substring(0, named.length() - 1)) : named.equals(verb)) {
                 return true;

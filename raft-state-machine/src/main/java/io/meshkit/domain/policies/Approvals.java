@@ -1,5 +1,9 @@
 package io.meshkit.domain.policies;
 
+import java.nio.charset.StandardCharsets;
+
+import io.meshkit.v1.PutConfigRequest;
+
 import static io.meshkit.domain.records.ApprovalKind.APPROVAL;
 
 import com.google.protobuf.TextFormat;
@@ -95,11 +99,20 @@ final class Approvals {
             return full(requester + " has asked for " + DomainLimits.APPROVALS_PER_REQUESTER_MAX + " already");
         }
         Mutation mutation = context.mutation();
-        if (context.command().getSerializedSize() > DomainLimits.APPROVAL_MUTATION_BYTES_MAX) {
+        // A file cannot be split, and is easier to review with its letters unescaped.
+        boolean isFile = context.command() instanceof PutConfigRequest;
+        String shown = TextFormat.printer()
+                .emittingSingleLine(true)
+                .escapingNonAscii(!isFile)
+                .printToString(mutation.content());
+        int bytes = isFile
+                ? shown.getBytes(StandardCharsets.UTF_8).length
+                : context.command().getSerializedSize();
+        int bytesMax = isFile ? DomainLimits.CONFIG_ENCODED_BYTES_MAX : DomainLimits.APPROVAL_MUTATION_BYTES_MAX;
+        if (bytes > bytesMax) {
             return Errors.of(
                     ErrorCode.LIMIT_EXCEEDED,
-                    "the mutation has " + context.command().getSerializedSize() + " bytes, at most "
-                            + DomainLimits.APPROVAL_MUTATION_BYTES_MAX + " can be approved",
+                    "the mutation has " + bytes + " bytes, at most " + bytesMax + " can be approved",
                     "split it: whoever approves it is to read it");
         }
         int required = 0;
@@ -117,7 +130,7 @@ final class Approvals {
         approval.setId(id)
                 .setRequester(requester)
                 .setVerb(Requests.verb(context.command()))
-                .setMutation(TextFormat.printer().emittingSingleLine(true).printToString(mutation.content()))
+                .setMutation(shown)
                 .setMutationSha256(UnsafeByteOperations.unsafeWrap(mutation.sha256()))
                 .setApprovalsRequired(required)
                 .setExpiresAt(Times.timestamp(context.timeMs() + ttlMs));

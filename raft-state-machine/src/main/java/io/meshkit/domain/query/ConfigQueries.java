@@ -1,5 +1,19 @@
 package io.meshkit.domain.query;
 
+import io.meshkit.domain.records.ConfigHistory;
+
+import io.meshkit.domain.validation.Errors;
+
+import io.meshkit.api.ErrorCode;
+
+import io.meshkit.v1.GetConfigVersionResponse;
+
+import io.meshkit.v1.GetConfigVersionRequest;
+
+import io.meshkit.v1.ListConfigHistoryResponse;
+
+import io.meshkit.v1.ListConfigHistoryRequest;
+
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
 import io.meshkit.domain.QueryResult;
@@ -26,7 +40,39 @@ public final class ConfigQueries {
     public static List<QueryHandler<?>> all() {
         return List.of(
                 new QueryHandler<>(GetConfigRequest.getDefaultInstance(), ConfigQueries::get),
-                new QueryHandler<>(ListConfigRequest.getDefaultInstance(), ConfigQueries::list));
+                new QueryHandler<>(ListConfigRequest.getDefaultInstance(), ConfigQueries::list),
+                new QueryHandler<>(ListConfigHistoryRequest.getDefaultInstance(), ConfigQueries::history),
+                new QueryHandler<>(GetConfigVersionRequest.getDefaultInstance(), ConfigQueries::version));
+    }
+
+    private static QueryResult history(StoreView view, ListConfigHistoryRequest request, Check check) {
+        if (!check.id("name", request.getName()).isClean()) {
+            return Gets.refused(check);
+        }
+        ListConfigHistoryResponse.Builder response = ListConfigHistoryResponse.newBuilder();
+        ConfigHistory.of(view, request.getName()).forEach(version -> response.addVersions(version.summary()));
+        return response.getVersionsCount() == 0
+                ? new QueryResult.Refused(Errors.notFound(CONFIG.name(), request.getName()))
+                : new QueryResult.Answered(response.build());
+    }
+
+    private static QueryResult version(StoreView view, GetConfigVersionRequest request, Check check) {
+        long revision = request.getRevision();
+        check.id("name", request.getName())
+                .that(revision > 0, "revision", "revision is " + revision, "use a revision from the document's history");
+        if (!check.isClean()) {
+            return Gets.refused(check);
+        }
+        ConfigDocument config = ConfigHistory.at(view, request.getName(), revision);
+        if (config == null) {
+            return new QueryResult.Refused(Errors.of(
+                    ErrorCode.NOT_FOUND,
+                    "config " + request.getName() + " has no version at revision " + revision
+                            + ", or that version is no longer kept",
+                    "list the revisions with: omnirelay mesh config history " + request.getName()));
+        }
+        return new QueryResult.Answered(
+                GetConfigVersionResponse.newBuilder().setConfig(config).build());
     }
 
     private static QueryResult get(StoreView view, GetConfigRequest request, Check check) {

@@ -15,7 +15,7 @@ public final class Tables {
     public static final Table INDEX = Table.scattered("index");
     /** Revision → audit entry, which is also the change feed (ADR-0003). */
     public static final Table JOURNAL = new Table("journal");
-    /** Shard, revision → the shard's change at that revision. */
+    /** Shard, revision → the shard's change at that revision. Also old versions of config documents. */
     public static final Table HISTORY = Table.scattered("history");
     /** Request id, principal → outcome. */
     public static final Table DEDUPE = new Table("dedupe");

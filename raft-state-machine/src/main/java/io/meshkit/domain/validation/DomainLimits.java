@@ -51,8 +51,14 @@ public record DomainLimits(
     public static final int LIST_MAX = 64;
 
     public static final int PRIORITY_MAX = 1000;
-    /** Encoded size of a config document. */
-    public static final int CONFIG_BYTES_MAX = 256 << 10;
+    /** Size of a config document: its text in UTF-8, or a structured document as compact JSON. */
+    public static final int CONFIG_BYTES_MAX = 512 << 10;
+    /** Encoded size of a structured document. A change holds two versions, and must fit into one message to a watcher. */
+    public static final int CONFIG_ENCODED_BYTES_MAX = 1_000_000;
+    /** Encoded size of a config document below feature level 3. */
+    public static final int CONFIG_ENCODED_BYTES_MAX_AT_LEVEL_2 = 256 << 10;
+    /** Versions of each config document that are kept, including the current one. */
+    public static final int CONFIG_VERSIONS_KEPT = 20;
     /** Nesting depth of objects and arrays, including the document itself. */
     public static final int CONFIG_DEPTH_MAX = 32;
 
