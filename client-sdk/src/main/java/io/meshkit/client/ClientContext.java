@@ -1,5 +1,15 @@
 package io.meshkit.client;
 
+import org.yaml.snakeyaml.nodes.Tag;
+
+import org.yaml.snakeyaml.resolver.Resolver;
+
+import org.yaml.snakeyaml.representer.Representer;
+
+import org.yaml.snakeyaml.DumperOptions;
+
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.IOException;
@@ -78,7 +88,9 @@ public record ClientContext(
         try {
             LoaderOptions options = new LoaderOptions();
             options.setAllowDuplicateKeys(false);
-            tree = new Yaml(new SafeConstructor(options)).load(Files.readString(file));
+            DumperOptions unused = new DumperOptions();
+            tree = new Yaml(new SafeConstructor(options), new Representer(unused), unused, options, new TextOnly())
+                    .load(TextFiles.read(file));
         } catch (IOException e) {
             throw invalid(file, "cannot be read: " + e.getMessage());
         } catch (YAMLException e) {
@@ -141,10 +153,21 @@ public record ClientContext(
         if (value == null) {
             return 0;
         }
-        if (value instanceof Integer number) {
-            return number;
+        try {
+            return Integer.parseInt(value.toString().strip().replace("_", ""));
+        } catch (NumberFormatException e) {
+            throw new IllegalArgumentException(key + " must be a number: " + value, e);
         }
-        throw new IllegalArgumentException(key + " must be a number: " + value);
+    }
+
+    /** Reads every scalar as text, so that a node named {@code 01} or {@code no} keeps its name. */
+    private static final class TextOnly extends Resolver {
+        @Override
+        protected void addImplicitResolvers() {
+            addImplicitResolver(Tag.MERGE, MERGE, "<");
+            addImplicitResolver(Tag.NULL, NULL, "~nN\0");
+            addImplicitResolver(Tag.NULL, EMPTY, null);
+        }
     }
 
     private static @Nullable Path path(Map<?, ?> map, String key, Path file) {
@@ -239,7 +262,7 @@ public record ClientContext(
 
     private static String readToken(Path file) {
         try {
-            return Files.readString(file).strip();
+            return TextFiles.read(file).strip();
         } catch (IOException e) {
             throw new UncheckedIOException("cannot read the token file " + file, e);
         }

@@ -77,6 +77,7 @@ public final class RegistryServer {
             if (options.printConfig()) {
                 Effective effective = ConfigLoader.load(options.sources(environment));
                 ServerConfig.of(effective);
+                effective.warnings().forEach(warning -> err.println("warning: " + warning));
                 out.print(effective.print());
                 return 0;
             }
@@ -101,6 +102,7 @@ public final class RegistryServer {
             return EXIT_FAILED;
         }
         try {
+            loaded.values().warnings().forEach(LoggerFactory.getLogger(RegistryServer.class)::warn);
             LiveConfig live = new LiveConfig(loaded.config());
             Reloader reloader = new Reloader(sources, loaded.values(), live, clock);
             NodeSupervisor node =

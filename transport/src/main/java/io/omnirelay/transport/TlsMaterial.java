@@ -1,5 +1,7 @@
 package io.omnirelay.transport;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -43,7 +45,7 @@ public record TlsMaterial(
     }
 
     private static @Nullable String read(@Nullable Path file) throws IOException {
-        return file == null ? null : Files.readString(file, StandardCharsets.US_ASCII);
+        return file == null ? null : TextFiles.read(file);
     }
 
     /** Names what is there; never the key. */

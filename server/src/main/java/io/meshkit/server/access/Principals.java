@@ -1,5 +1,7 @@
 package io.meshkit.server.access;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.options.Scope;
@@ -61,7 +63,7 @@ public final class Principals {
             return new Principals(List.of());
         }
         try {
-            return parse(String.valueOf(file.getFileName()), Files.readString(file, StandardCharsets.UTF_8));
+            return parse(String.valueOf(file.getFileName()), TextFiles.read(file));
         } catch (IOException e) {
             throw new ConfigException(List.of("access.file: " + file + " cannot be read: " + e.getMessage()));
         }

@@ -1,5 +1,7 @@
 package io.meshkit.server.bootstrap;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
 
 import io.meshkit.raft.Replica;
@@ -45,7 +47,7 @@ final class ClientPortCertificate {
                 || !directory.equals(key.getParent())) {
             return;
         }
-        X509Certificate shown = Pem.certificate(Files.readString(certificate));
+        X509Certificate shown = Pem.certificate(TextFiles.read(certificate));
         if (shown.equals(issued) || !isOurs(shown) || !serves(issued, shown)) {
             return;
         }
@@ -58,8 +60,8 @@ final class ClientPortCertificate {
                 .replace(
                         shown.getSerialNumber().toString(16),
                         after,
-                        Files.readString(config.raftTls().key()),
-                        Files.readString(config.raftTls().certificate()));
+                        TextFiles.read(config.raftTls().key()),
+                        TextFiles.read(config.raftTls().certificate()));
         Instant end = issued.getNotAfter().toInstant();
         LOG.info("serving this member's certificate {} to clients, valid until {}", after, end);
     }

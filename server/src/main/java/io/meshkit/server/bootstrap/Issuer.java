@@ -1,5 +1,7 @@
 package io.meshkit.server.bootstrap;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
@@ -113,8 +115,8 @@ public final class Issuer {
                             null);
                 }
             }
-            String pem = Files.readString(certificate);
-            return new Ready(CertificateAuthority.load(pem, Files.readString(key)), pem);
+            String pem = TextFiles.read(certificate);
+            return new Ready(CertificateAuthority.load(pem, TextFiles.read(key)), pem);
         } catch (IOException | GeneralSecurityException e) {
             throw cannot(
                     "cannot use its " + noun,

@@ -1,5 +1,7 @@
 package io.meshkit.server.bootstrap;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
 
 import com.google.protobuf.ByteString;
@@ -136,7 +138,7 @@ final class OwnCertificate {
     }
 
     private void renewIfDue() throws IOException, GeneralSecurityException {
-        X509Certificate held = Pem.certificate(Files.readString(config.raftTls().certificate()));
+        X509Certificate held = Pem.certificate(TextFiles.read(config.raftTls().certificate()));
         String serial = held.getSerialNumber().toString(16);
         WorkloadCertificate recorded;
         try (StoreSnapshot view = replica.snapshot()) {

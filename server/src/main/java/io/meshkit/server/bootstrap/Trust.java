@@ -1,5 +1,7 @@
 package io.meshkit.server.bootstrap;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.pki.Fingerprints;
@@ -31,7 +33,7 @@ public final class Trust {
     /** @throws RegistryException PRECONDITION_FAILED if the file cannot be read */
     String pem() {
         try {
-            return Files.readString(file);
+            return TextFiles.read(file);
         } catch (IOException e) {
             throw cannot(e);
         }

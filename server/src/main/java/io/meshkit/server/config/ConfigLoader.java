@@ -1,5 +1,7 @@
 package io.meshkit.server.config;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.omnirelay.transport.json.Suggestions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +20,7 @@ import java.util.TreeSet;
  */
 public final class ConfigLoader {
     private final List<String> problems = new ArrayList<>();
+    private final List<String> warnings = new ArrayList<>();
 
     private ConfigLoader() {}
 
@@ -51,20 +54,26 @@ public final class ConfigLoader {
         Path environmentFile = sources.environmentFile();
         if (file != null) {
             given.putAll(joined(YamlSource.flatten(String.valueOf(file.getFileName()), read(file), problems)));
+            if (given.isEmpty() && !problems.isEmpty()) {
+                // The file could not be parsed, so every required setting would wrongly be reported as missing.
+                throw new ConfigException(problems);
+            }
         }
         if (environmentFile != null) {
             String name = String.valueOf(environmentFile.getFileName());
-            given.putAll(Environment.read(EnvironmentFile.parse(name, read(environmentFile), problems), problems));
+            Map<String, Raw> variables =
+                    EnvironmentFile.parse(name, read(environmentFile), sources.environment(), problems, warnings);
+            given.putAll(Environment.read(variables, problems, warnings));
         }
-        given.putAll(Environment.ofProcess(sources.environment(), problems));
+        given.putAll(Environment.ofProcess(sources.environment(), problems, warnings));
         given.putAll(flags(sources.flags()));
-        given.forEach(this::check);
+        given.replaceAll(this::checked);
         addDefaults(given, unset);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);
         }
         Path directory = file == null ? null : file.toAbsolutePath().normalize().getParent();
-        return new Effective(directory == null ? Path.of("/") : directory, given);
+        return new Effective(directory == null ? Path.of("/") : directory, given, warnings);
     }
 
     /** Makes a list of words one value, with commas between the words, as flags and variables give it. */
@@ -79,7 +88,7 @@ public final class ConfigLoader {
 
     private static String read(Path file) throws ConfigException {
         try {
-            return Files.readString(file, StandardCharsets.UTF_8);
+            return TextFiles.read(file);
         } catch (NoSuchFileException e) {
             throw new ConfigException(List.of(file + ": no such file"));
         } catch (IOException e) {
@@ -100,16 +109,19 @@ public final class ConfigLoader {
         return values;
     }
 
-    private void check(String key, Raw raw) {
+    /** The value in its standard spelling. */
+    private Raw checked(String key, Raw raw) {
         Setting setting = Settings.find(key);
         if (setting == null) {
             problems.add(raw.origin() + ": " + key + ": no such setting" + suggestion(key));
-            return;
+            return raw;
         }
-        String problem = setting.problemWith(raw.text());
+        String text = setting.normalized(raw.text());
+        String problem = setting.problemWith(text);
         if (problem != null) {
             problems.add(raw.origin() + ": " + key + ": '" + raw.text() + "' " + problem);
         }
+        return new Raw(text, raw.origin());
     }
 
     private static String suggestion(String key) {

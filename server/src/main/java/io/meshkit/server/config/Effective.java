@@ -16,10 +16,17 @@ import java.util.TreeSet;
 public final class Effective {
     private final Path directory;
     private final TreeMap<String, Raw> values;
+    private final List<String> warnings;
 
-    Effective(Path directory, Map<String, Raw> values) {
+    Effective(Path directory, Map<String, Raw> values, List<String> warnings) {
+        this.warnings = List.copyOf(warnings);
         this.directory = directory;
         this.values = new TreeMap<>(values);
+    }
+
+    /** What the sources contain that is probably a mistake, but does not keep the node from starting. */
+    public List<String> warnings() {
+        return warnings;
     }
 
     String text(String key) {
@@ -97,7 +104,7 @@ public final class Effective {
                 merged.put(key, raw);
             }
         });
-        return new Effective(directory, merged);
+        return new Effective(directory, merged, other.warnings);
     }
 
     /** Every value as {@code key: value  # origin}, in the order of the table of settings. */

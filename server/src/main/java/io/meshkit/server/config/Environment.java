@@ -14,40 +14,48 @@ import java.util.regex.Pattern;
  * Settings from {@code OMNIRELAY_*} variables.
  *
  * <p>The command line tool has variables of the same prefix, so an unknown one is an error only when its
- * first word is a section of the server's configuration.
+ * first word is a section of the server's configuration. Other unknown ones cause a warning.
  */
 final class Environment {
     static final String PREFIX = "OMNIRELAY_";
     private static final Pattern ELEMENT = Pattern.compile("OMNIRELAY_([A-Z_]+)_(\\d{1,3})_(.+)");
 
+    /** The variables of the launcher and the command line. */
+    private static final Pattern OF_OTHER_PROGRAMS = Pattern.compile(
+            "OMNIRELAY_(CONTEXT|STATE_DIR|TRANSPORT|DEBUG|MAVEN|AOT|AOT_DIR|JAVA_HOME|(\\w+_)?JAVA_OPTS|JOIN_TOKEN|HOST|NODE|PEER)");
+
     private Environment() {}
 
-    static Map<String, Raw> ofProcess(Map<String, String> environment, List<String> problems) {
+    static Map<String, Raw> ofProcess(Map<String, String> environment, List<String> problems, List<String> warnings) {
         Map<String, Raw> variables = new TreeMap<>();
         environment.forEach((name, text) -> variables.put(name, new Raw(text, name)));
-        return read(variables, problems);
+        return read(variables, problems, warnings);
     }
 
     /** @param variables by name, with their origins */
-    static Map<String, Raw> read(Map<String, Raw> variables, List<String> problems) {
+    static Map<String, Raw> read(Map<String, Raw> variables, List<String> problems, List<String> warnings) {
         Map<String, String> keys = new LinkedHashMap<>();
         for (Setting setting : Settings.ALL) {
             keys.put(setting.environmentName(), setting.key());
         }
         Map<String, Raw> values = new LinkedHashMap<>();
         variables.forEach((name, raw) -> {
-            if (!name.startsWith(PREFIX)) {
+            if (!name.toUpperCase(Locale.ROOT).startsWith(PREFIX)) {
                 return;
             }
             Optional<String> key = key(name, keys);
             if (key.isPresent()) {
                 values.put(key.get(), raw);
-            } else if (startsWithSection(name)) {
-                String hint = Suggestions.closest(name, keys.keySet())
+            } else if (!OF_OTHER_PROGRAMS.matcher(name).matches()) {
+                String hint = Suggestions.closest(name.toUpperCase(Locale.ROOT), keys.keySet())
                         .map(s -> "; did you mean " + s + "?")
                         .orElse("");
                 String where = raw.origin().equals(name) ? "" : raw.origin() + ": ";
-                problems.add(where + name + ": no such setting" + hint);
+                if (startsWithSection(name)) {
+                    problems.add(where + name + ": no such setting" + hint);
+                } else {
+                    warnings.add(where + name + " is not a setting and is ignored" + hint);
+                }
             }
         });
         return values;

@@ -1,43 +1,148 @@
 package io.meshkit.server.config;
 
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Variables of a file with lines of {@code KEY=VALUE}, as service managers and containers read them: blank lines and
- * those that begin with {@code #} are skipped, and a value may stand in quotes.
- */
+/** Reads the variables of a file by the rules of Docker Compose's {@code .env}, which docs/deploying.md summarizes. */
 final class EnvironmentFile {
-    private EnvironmentFile() {}
+    private static final Pattern SKIPPED = Pattern.compile("(?:\\s|#.*)*+", Pattern.UNIX_LINES);
+    private static final Pattern NAME = Pattern.compile("(?:export\\h+)?([\\w.\\[\\]-]+)\\h*(?:([=:])\\h*|(?=\\n|\\z))");
+    private static final Pattern QUOTED = Pattern.compile("(?s)\"((?:[^\"\\\\]|\\\\.)*+)\"|'((?:[^'\\\\]|\\\\.)*+)'");
+    private static final Pattern REST_OF_LINE = Pattern.compile("[^\\n]*");
+    private static final String REFERENCE = "\\$(?:(?<dollar>\\$)|(?<bare>[A-Za-z_]\\w*)"
+            + "|\\{(?<name>[A-Za-z_]\\w*)(?:(?<operator>:?[-+?])(?<word>(?:[^{}]|\\{[^{}]*})*+))?})";
+    private static final Pattern IN_UNQUOTED = Pattern.compile(REFERENCE);
+    private static final Pattern IN_DOUBLE_QUOTES = Pattern.compile("\\\\[nrt\\\\\"$]|" + REFERENCE);
 
-    /** @return by name, with the line */
-    static Map<String, Raw> parse(String name, String text, List<String> problems) {
-        Map<String, Raw> variables = new LinkedHashMap<>();
-        List<String> lines = new ArrayList<>(text.lines().toList());
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i).strip();
-            String where = name + ":" + (i + 1);
-            if (line.isEmpty() || line.startsWith("#")) {
-                continue;
-            }
-            String assignment = line.startsWith("export ") ? line.substring(7).strip() : line;
-            int equals = assignment.indexOf('=');
-            if (equals < 1) {
-                problems.add(where + ": expected KEY=VALUE");
-                continue;
-            }
-            variables.put(
-                    assignment.substring(0, equals).strip(),
-                    new Raw(unquoted(assignment.substring(equals + 1).strip()), where));
-        }
-        return variables;
+    private final Map<String, String> environment;
+    private final List<String> problems;
+    private final List<String> warnings;
+    private final Map<String, Raw> variables = new LinkedHashMap<>();
+    private final String text;
+    private int position;
+    private String where = "";
+
+    private EnvironmentFile(
+            String text, Map<String, String> environment, List<String> problems, List<String> warnings) {
+        this.text = text.replace("\r\n", "\n").replace('\r', '\n');
+        this.environment = environment;
+        this.problems = problems;
+        this.warnings = warnings;
     }
 
-    private static String unquoted(String value) {
-        char first = value.isEmpty() ? ' ' : value.charAt(0);
-        boolean quoted = (first == '"' || first == '\'') && value.length() > 1 && value.endsWith("" + first);
-        return quoted ? value.substring(1, value.length() - 1) : value;
+    /**
+     * @param environment the process's variables, to which values may refer
+     * @return by name, with the line
+     */
+    static Map<String, Raw> parse(
+            String name, String text, Map<String, String> environment, List<String> problems, List<String> warnings) {
+        EnvironmentFile file = new EnvironmentFile(text, environment, problems, warnings);
+        for (file.take(SKIPPED); file.position < file.text.length(); file.take(SKIPPED)) {
+            file.where = name + ":" + file.line();
+            file.assignment();
+        }
+        return file.variables;
+    }
+
+    private long line() {
+        return 1 + text.chars().limit(position).filter(c -> c == '\n').count();
+    }
+
+    /** Consumes the pattern if the text continues with it. */
+    private @Nullable Matcher take(Pattern pattern) {
+        Matcher matcher = pattern.matcher(text).region(position, text.length());
+        if (!matcher.lookingAt()) {
+            return null;
+        }
+        position = matcher.end();
+        return matcher;
+    }
+
+    private String restOfLine() {
+        Matcher rest = take(REST_OF_LINE);
+        return rest == null ? "" : rest.group();
+    }
+
+    private void assignment() {
+        Matcher name = take(NAME);
+        if (name == null) {
+            restOfLine();
+            problems.add(where + ": expected KEY=VALUE");
+            return;
+        }
+        // A name alone takes its value from the environment, which overrides the file anyway.
+        if (name.group(2) != null) {
+            variables.put(name.group(1), new Raw(value(), where));
+        }
+    }
+
+    private String value() {
+        boolean afterBlank = Character.isWhitespace(text.charAt(position - 1));
+        Matcher quoted = take(QUOTED);
+        String rest = restOfLine();
+        if (quoted == null) {
+            if (rest.startsWith("\"") || rest.startsWith("'")) {
+                problems.add(where + ": the closing quote is missing");
+            }
+            String value = (afterBlank ? " " + rest : rest).replaceFirst("\\h#.*", "");
+            return expanded(value.strip(), IN_UNQUOTED);
+        }
+        if (!rest.isBlank() && !rest.strip().startsWith("#")) {
+            problems.add(where + ": unexpected text after the closing quote; put the whole value in quotes");
+        }
+        return quoted.group(1) == null
+                ? quoted.group(2).replace("\\'", "'")
+                : expanded(quoted.group(1), IN_DOUBLE_QUOTES);
+    }
+
+    private String expanded(String value, Pattern special) {
+        Matcher found = special.matcher(value);
+        StringBuilder result = new StringBuilder();
+        while (found.find()) {
+            String part = found.group();
+            found.appendReplacement(
+                    result, Matcher.quoteReplacement(part.startsWith("\\") ? unescaped(part) : substitute(found)));
+        }
+        return found.appendTail(result).toString();
+    }
+
+    private static String unescaped(String escape) {
+        return switch (escape) {
+            case "\\n" -> "\n";
+            case "\\r" -> "\r";
+            case "\\t" -> "\t";
+            default -> escape.substring(1);
+        };
+    }
+
+    private String substitute(Matcher reference) {
+        if (reference.group("dollar") != null) {
+            return "$";
+        }
+        String name = reference.group("bare") == null ? reference.group("name") : reference.group("bare");
+        Raw earlier = variables.get(name);
+        String value = environment.getOrDefault(name, earlier == null ? null : earlier.text());
+        String operator = reference.group("operator");
+        if (operator == null) {
+            if (value == null) {
+                warnings.add(where + ": $" + name + " is not set and counts as empty; write $$ for a dollar sign");
+            }
+            return value == null ? "" : value;
+        }
+        boolean isSet = value != null && !(operator.startsWith(":") && value.isEmpty());
+        if (operator.endsWith("+")) {
+            return isSet ? expanded(reference.group("word"), IN_UNQUOTED) : "";
+        }
+        if (value != null && isSet) {
+            return value;
+        }
+        if (operator.endsWith("?")) {
+            problems.add(where + ": $" + name + " is required: " + reference.group("word"));
+        }
+        return expanded(reference.group("word"), IN_UNQUOTED);
     }
 }

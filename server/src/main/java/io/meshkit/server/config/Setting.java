@@ -88,6 +88,20 @@ public record Setting(
         return Environment.PREFIX + key.replaceAll("[.-]", "_").toUpperCase(Locale.ROOT);
     }
 
+    /** The text in the spelling that the node uses: the case of a switch or a choice does not matter. */
+    String normalized(String text) {
+        return switch (type) {
+            case TEXT, PATH -> text;
+            case NUMBER -> text.strip();
+            case SWITCH -> text.strip().toLowerCase(Locale.ROOT);
+            case CHOICE ->
+                choices.stream()
+                        .filter(text.strip()::equalsIgnoreCase)
+                        .findFirst()
+                        .orElse(text);
+        };
+    }
+
     /** Why the text is not a valid value of this setting, or null if it is. */
     @Nullable
     String problemWith(String text) {

@@ -1,5 +1,7 @@
 package io.meshkit.server.config;
 
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+
 import java.io.StringReader;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,6 +54,10 @@ public final class YamlSource {
     private static @Nullable Node compose(String name, String document, List<String> problems) {
         try {
             return new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(document));
+        } catch (MarkedYAMLException e) {
+            String problem = e.getProblem().contains("(TAB)") ? "a tab is used to indent; use spaces" : e.getProblem();
+            problems.add(name + ":" + (e.getProblemMark().getLine() + 1) + ": not YAML: " + problem);
+            return null;
         } catch (YAMLException e) {
             problems.add(name + ": not YAML: " + e.getMessage());
             return null;

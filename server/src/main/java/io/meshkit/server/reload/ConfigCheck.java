@@ -22,7 +22,8 @@ public final class ConfigCheck {
      * @throws ConfigException with everything that would keep a node from starting
      */
     public static void run(ConfigSources sources, Instant now, PrintStream out) throws ConfigException {
-        ServerConfig config = Loaded.from(sources, now).config();
+        Loaded loaded = Loaded.from(sources, now);
+        ServerConfig config = loaded.config();
         FileChecks files = FileChecks.of(config, now);
         List<String> problems = new ArrayList<>(files.problems());
         List<String> notices = new ArrayList<>(files.notices());
@@ -31,6 +32,7 @@ public final class ConfigCheck {
             throw new ConfigException(problems);
         }
         out.println("The configuration can be used.");
+        loaded.values().warnings().forEach(warning -> out.println("  warning: " + warning));
         notices.forEach(notice -> out.println("  note: " + notice));
     }
 

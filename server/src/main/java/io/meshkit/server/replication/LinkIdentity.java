@@ -1,5 +1,7 @@
 package io.meshkit.server.replication;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
@@ -39,7 +41,7 @@ public record LinkIdentity(ServerConfig.@Nullable Tls files, String principal) {
             TlsMaterial.fromFiles(files.certificate(), files.key(), files.ca());
             return new LinkIdentity(
                     files,
-                    PeerIdentity.of(Pem.certificate(Files.readString(files.certificate())))
+                    PeerIdentity.of(Pem.certificate(TextFiles.read(files.certificate())))
                             .spiffeId()
                             .orElseThrow(() -> new CertificateException(
                                     files.certificate() + " names no SPIFFE id, or more than one")));

@@ -1,0 +1,32 @@
+package io.omnirelay.transport.internal;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/** Reads files that people write. Windows shells write UTF-16, and Windows editors put a byte order mark before UTF-8. */
+public final class TextFiles {
+    private TextFiles() {}
+
+    /** The text of the file, without a byte order mark. */
+    public static String read(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        try {
+            String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            return text.startsWith("\uFEFF") ? text.substring(1) : text;
+        } catch (CharacterCodingException e) {
+            throw new IOException("the file is not in UTF-8; save it with that encoding", e);
+        }
+    }
+
+    /** UTF-16 if the bytes begin with its byte order mark, and otherwise UTF-8. */
+    public static Charset charset(byte[] begin) {
+        boolean wide =
+                begin.length >= 2 && (begin[0] == (byte) 0xFE || begin[0] == (byte) 0xFF) && (begin[0] ^ begin[1]) == 1;
+        return wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
+    }
+}
