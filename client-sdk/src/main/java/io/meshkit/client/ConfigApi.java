@@ -1,5 +1,19 @@
 package io.meshkit.client;
 
+import io.meshkit.v1.PutConfigRequest;
+
+import io.meshkit.v1.ConfigText;
+
+import io.meshkit.v1.ConfigVersion;
+
+import io.meshkit.v1.GetConfigVersionResponse;
+
+import io.meshkit.v1.GetConfigVersionRequest;
+
+import io.meshkit.v1.ListConfigHistoryResponse;
+
+import io.meshkit.v1.ListConfigHistoryRequest;
+
 import com.google.protobuf.Struct;
 import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.ConfigDocument;
@@ -46,6 +60,68 @@ public class ConfigApi {
 
     public CompletableFuture<List<ConfigDocument>> listAsync(ListConfigRequest request) {
         return client.pages(ConfigServiceGrpc.getListConfigMethod(), request).recordsAsync(ConfigDocument.class);
+    }
+
+    /**
+     * Binds the document to a record or a bean, and keeps it current until the result is closed. It returns once the
+     * first value is there.
+     *
+     * @throws io.meshkit.api.RegistryException if the document does not exist, cannot be read, or does not bind
+     */
+    public <T> LiveConfig<T> watch(String name, Class<T> type) {
+        return LiveConfig.start(client, name, type);
+    }
+
+    /** The last 20 versions of the document, newest first. */
+    public List<ConfigVersion> history(String name) {
+        return Answer.of(historyAsync(name));
+    }
+
+    public CompletableFuture<List<ConfigVersion>> historyAsync(String name) {
+        return client.ask(
+                ConfigServiceGrpc.getListConfigHistoryMethod(),
+                ListConfigHistoryRequest.newBuilder().setName(name).build(),
+                ListConfigHistoryResponse::getVersionsList);
+    }
+
+    /** The version that was written at that revision. */
+    public ConfigDocument version(String name, long revision) {
+        return Answer.of(versionAsync(name, revision));
+    }
+
+    public CompletableFuture<ConfigDocument> versionAsync(String name, long revision) {
+        return client.ask(
+                ConfigServiceGrpc.getGetConfigVersionMethod(),
+                GetConfigVersionRequest.newBuilder()
+                        .setName(name)
+                        .setRevision(revision)
+                        .build(),
+                GetConfigVersionResponse::getConfig);
+    }
+
+    /** Creates a structured document, or replaces the content of an existing one. */
+    public ConfigMutationResponse put(String name, Struct document, MutationOptions options) {
+        return Answer.of(putAsync(name, document, options));
+    }
+
+    public CompletableFuture<ConfigMutationResponse> putAsync(String name, Struct document, MutationOptions options) {
+        return putAsync(name, PutConfigRequest.newBuilder().setDocument(document), options);
+    }
+
+    /** Creates a text document, or replaces the content of an existing one. */
+    public ConfigMutationResponse put(String name, ConfigText text, MutationOptions options) {
+        return Answer.of(putAsync(name, text, options));
+    }
+
+    public CompletableFuture<ConfigMutationResponse> putAsync(String name, ConfigText text, MutationOptions options) {
+        return putAsync(name, PutConfigRequest.newBuilder().setText(text), options);
+    }
+
+    private CompletableFuture<ConfigMutationResponse> putAsync(
+            String name, PutConfigRequest.Builder content, MutationOptions options) {
+        return client.callAsync(
+                ConfigServiceGrpc.getPutConfigMethod(),
+                content.setName(name).setOptions(options).build());
     }
 
     /** Applies a JSON merge patch. */

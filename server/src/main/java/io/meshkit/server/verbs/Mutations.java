@@ -118,6 +118,7 @@ public final class Mutations {
         RegistryStateMachine.validate(command).ifPresent(problem -> {
             throw new RegistryException(problem);
         });
+        ConfigSyntax.check(request);
         return command;
     }
 

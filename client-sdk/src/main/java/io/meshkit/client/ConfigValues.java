@@ -1,0 +1,94 @@
+package io.meshkit.client;
+
+import com.google.gson.JsonElement;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.config.Binder;
+import io.meshkit.client.internal.config.ConfigTrees;
+import io.meshkit.client.internal.config.KeyPaths;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigText;
+import java.util.Locale;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values in a config document: a structured one, or a text in YAML, JSON or the properties format. If a text has
+ * several documents, later ones override earlier ones, and those for a particular Spring profile are ignored. Immutable.
+ */
+public final class ConfigValues {
+    private final String name;
+    private final @Nullable JsonElement tree;
+
+    private ConfigValues(String name, @Nullable JsonElement tree) {
+        this.name = name;
+        this.tree = tree;
+    }
+
+    /** @throws RegistryException INVALID_REQUEST, with the line, if the document is a text with a syntax error */
+    public static ConfigValues of(ConfigDocument config) {
+        try {
+            return new ConfigValues(config.getName(), ConfigTrees.of(config));
+        } catch (IllegalArgumentException e) {
+            String format = config.getText().getFormat().name().substring("CONFIG_FORMAT_".length());
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    config.getName() + " is not valid in the format " + format.toLowerCase(Locale.ROOT) + ": "
+                            + e.getMessage(),
+                    "Correct it, or store it with the format text, which is not checked.",
+                    e);
+        }
+    }
+
+    /**
+     * Checks the syntax of a text, as the registry does when it is written.
+     *
+     * @param name of the text in the error
+     * @throws RegistryException INVALID_REQUEST, with the line, if it has a syntax error
+     */
+    public static void checkSyntax(String name, ConfigText text) {
+        var unused = of(ConfigDocument.newBuilder().setName(name).setText(text).build());
+    }
+
+    /**
+     * The value at a path such as {@code server.port} or {@code hosts[0]}: a scalar as it was written, without quotes; null
+     * as an empty string; an object or a list as JSON.
+     *
+     * @throws RegistryException PRECONDITION_FAILED if the document is plain text
+     */
+    public Optional<String> get(String path) {
+        return Optional.ofNullable(KeyPaths.find(tree(), path))
+                .map(value -> value.isJsonNull() ? "" : value.isJsonPrimitive() ? value.getAsString() : value.toString());
+    }
+
+    /**
+     * Binds the values to a record, or to the fields of a bean. The keys {@code max-retries}, {@code max_retries} and
+     * {@code maxRetries} all set {@code maxRetries}. Keys without a field are ignored. A field without a key keeps its
+     * default, which in a record is null, 0 or false, so a record should check its values in its constructor.
+     *
+     * @throws RegistryException INVALID_REQUEST, with the key, if a value does not fit or a constructor throws;
+     *     PRECONDITION_FAILED if the document is plain text
+     */
+    public <T> T bind(Class<T> type) {
+        JsonElement values = tree();
+        try {
+            return Binder.bind(values, type);
+        } catch (RuntimeException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "config " + name + " does not bind to " + type.getSimpleName() + ": " + e.getMessage(),
+                    "Correct the document, or restore an earlier version with omnirelay mesh config rollback.",
+                    e);
+        }
+    }
+
+    private JsonElement tree() {
+        if (tree == null) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "config " + name + " is plain text, which has no keys",
+                    "Read its whole text, or store it with the format yaml, json or properties.");
+        }
+        return tree;
+    }
+}

@@ -1,0 +1,148 @@
+package io.meshkit.client;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.threads.Callbacks;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.WatchConfigRequest;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A config document that is {@linkplain ConfigValues#bind bound} to a class and kept current by a watch. The last good
+ * value stays in place if a new version does not bind, if the document is deleted, or if the registry is unreachable.
+ * Thread-safe.
+ */
+public final class LiveConfig<T> implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LiveConfig.class);
+
+    private record Bound<T>(T value, long revision) {}
+
+    private final Class<T> type;
+    private final List<Consumer<? super T>> listeners = new CopyOnWriteArrayList<>();
+    private final Informer<ConfigDocument> informer;
+    private volatile @Nullable Bound<T> bound;
+    private volatile @Nullable RegistryException problem;
+
+    private LiveConfig(MeshKitClient client, String name, Class<T> type) {
+        this.type = type;
+        this.informer = Informer.config(
+                        client, WatchConfigRequest.newBuilder().setName(name).build())
+                .handler(new Handler())
+                .start();
+    }
+
+    /** Waits for the first value, for at most the client's deadline. */
+    static <T> LiveConfig<T> start(MeshKitClient client, String name, Class<T> type) {
+        if (name.isEmpty()) {
+            throw new IllegalArgumentException("the name of the config document is empty");
+        }
+        LiveConfig<T> live = new LiveConfig<>(client, name, type);
+        try {
+            boolean synced = live.informer.awaitSynced(client.settings().deadline());
+            if (live.bound != null) {
+                return live;
+            }
+            throw live.problem()
+                    .orElseGet(() -> synced
+                            ? notFound(name)
+                            : RegistryException.of(
+                                    ErrorCode.DEADLINE_EXCEEDED,
+                                    "config " + name + " could not be read in time",
+                                    "Check the quorum with omnirelay quorum status."));
+        } catch (InterruptedException e) {
+            live.close();
+            Thread.currentThread().interrupt();
+            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted while reading config " + name, "", e);
+        } catch (RuntimeException e) {
+            live.close();
+            throw e;
+        }
+    }
+
+    private static RegistryException notFound(String name) {
+        return RegistryException.of(
+                ErrorCode.NOT_FOUND, "config " + name + " does not exist", "Create it with omnirelay mesh config put.");
+    }
+
+    /** The last good value. It does not block. */
+    public T get() {
+        return Objects.requireNonNull(bound).value();
+    }
+
+    /** The revision of the version that {@link #get} returns. */
+    public long revision() {
+        return Objects.requireNonNull(bound).revision();
+    }
+
+    /** Why the value is not that of the newest version: it does not bind, it was deleted, or the watch has failed. */
+    public Optional<RegistryException> problem() {
+        return informer.failure().or(() -> Optional.ofNullable(problem));
+    }
+
+    /** Whether the registry has been silent for so long that the value may be out of date. */
+    public boolean isStale() {
+        return informer.isStale();
+    }
+
+    /** Adds a listener for later values. It is called on the watch's thread, and only if the value is not equal to the last. */
+    public LiveConfig<T> onChange(Consumer<? super T> listener) {
+        listeners.add(listener);
+        return this;
+    }
+
+    /** Stops the watch. The last value can still be read. */
+    @Override
+    public void close() {
+        informer.close();
+    }
+
+    private final class Handler implements InformerHandler<ConfigDocument> {
+        @Override
+        public void added(String name, ConfigDocument config) {
+            T value;
+            try {
+                value = ConfigValues.of(config).bind(type);
+            } catch (RegistryException e) {
+                report(e);
+                return;
+            }
+            Bound<T> before = bound;
+            bound = new Bound<>(value, config.getMeta().getModRevision());
+            problem = null;
+            if (before != null && !before.value().equals(value)) {
+                listeners.forEach(listener -> Callbacks.invoke("a config listener", () -> listener.accept(value)));
+            }
+        }
+
+        @Override
+        public void updated(String name, ConfigDocument before, ConfigDocument after) {
+            added(name, after);
+        }
+
+        @Override
+        public void deleted(String name, ConfigDocument before) {
+            report(notFound(name));
+        }
+
+        @Override
+        public void closed(@Nullable RegistryException failure) {
+            if (failure != null) {
+                report(failure);
+            }
+        }
+
+        private void report(RegistryException why) {
+            problem = why;
+            if (bound != null) {
+                LOG.warn("{}; keeping the value of revision {}", why.detail().getMessage(), revision());
+            }
+        }
+    }
+}

@@ -1,0 +1,214 @@
+package io.meshkit.client.internal.config;
+
+import com.google.gson.Gson;
+import com.google.gson.GsonBuilder;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import com.google.gson.TypeAdapter;
+import com.google.gson.TypeAdapterFactory;
+import com.google.gson.reflect.TypeToken;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonWriter;
+import java.io.IOException;
+import java.lang.reflect.ParameterizedType;
+import java.math.BigDecimal;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Binds a tree to a record or a bean with Gson. It adds the habits of config files, and refuses the values that Gson
+ * would silently turn into false, null or another number.
+ */
+public final class Binder implements TypeAdapterFactory {
+    private static final Gson GSON =
+            new GsonBuilder().registerTypeAdapterFactory(new Binder()).create();
+    private static final Pattern WORD_BREAK = Pattern.compile("[-_](\\p{Alnum})");
+    private static final Pattern DURATION = Pattern.compile("(\\d{1,15}) ?(ms|s|m|h|d)");
+    private static final Map<String, ChronoUnit> UNITS = Map.of(
+            "ms", ChronoUnit.MILLIS,
+            "s", ChronoUnit.SECONDS,
+            "m", ChronoUnit.MINUTES,
+            "h", ChronoUnit.HOURS,
+            "d", ChronoUnit.DAYS);
+
+    private Binder() {}
+
+    /** @throws IllegalArgumentException if a value does not fit its field, or a constructor refuses it */
+    public static <T> T bind(JsonElement tree, Class<T> type) {
+        T value = GSON.fromJson(tree, type);
+        if (value == null) {
+            throw new IllegalArgumentException("the value is null");
+        }
+        return value;
+    }
+
+    @Override
+    public <T> TypeAdapter<T> create(Gson gson, TypeToken<T> type) {
+        TypeAdapter<JsonElement> trees = gson.getDelegateAdapter(this, TypeToken.get(JsonElement.class));
+        // Gson has no adapter for java.time in all versions, and fails when it is asked for one.
+        TypeAdapter<T> standard = type.getRawType() == Duration.class ? null : gson.getDelegateAdapter(this, type);
+        return new TypeAdapter<>() {
+            @Override
+            public void write(JsonWriter out, T value) {
+                throw new UnsupportedOperationException("documents are only read");
+            }
+
+            @Override
+            @SuppressWarnings("unchecked") // The conversion is chosen by the raw type of T.
+            public @Nullable T read(JsonReader in) throws IOException {
+                String path = in.getPath().replaceFirst("^\\$\\.?", "");
+                JsonElement tree = trees.read(in);
+                try {
+                    if (tree.isJsonNull()) {
+                        return null;
+                    }
+                    Object scalar = tree instanceof JsonPrimitive ? scalar(type.getRawType(), tree.getAsString()) : null;
+                    if (scalar == null && standard == null) {
+                        throw new IllegalArgumentException("a duration such as 30s is expected");
+                    }
+                    return scalar != null || standard == null ? (T) scalar : standard.fromJsonTree(shaped(type, tree));
+                } catch (RuntimeException e) {
+                    throw new Misfit(path, e);
+                }
+            }
+        };
+    }
+
+    /** Collects the path of the value on the way up, because Gson starts a new path for each subtree. */
+    private static final class Misfit extends IllegalArgumentException {
+        private static final long serialVersionUID = 1L;
+
+        private final String path;
+        private final String problem;
+
+        Misfit(String parent, RuntimeException cause) {
+            super(cause instanceof Misfit ? cause.getCause() : cause);
+            if (cause instanceof Misfit inner) {
+                this.path = parent + (parent.isEmpty() || inner.path.startsWith("[") ? "" : ".") + inner.path;
+                this.problem = inner.problem;
+            } else {
+                // Gson wraps what a constructor throws, and its message then has all the values.
+                Throwable root = cause.getCause() == null ? cause : cause.getCause();
+                this.path = parent;
+                this.problem = String.valueOf(root.getMessage()).replaceFirst("(?s) at path \\$.*", "");
+            }
+        }
+
+        @Override
+        public String getMessage() {
+            return path.isEmpty() ? problem : path + ": " + problem;
+        }
+    }
+
+    /** The value of the text; null for the types that Gson converts correctly. */
+    private static @Nullable Object scalar(Class<?> type, String raw) {
+        String text = raw.strip();
+        try {
+            if (type == int.class || type == Integer.class) {
+                return new BigDecimal(text).intValueExact();
+            } else if (type == long.class || type == Long.class) {
+                return new BigDecimal(text).longValueExact();
+            } else if (type == short.class || type == Short.class) {
+                return new BigDecimal(text).shortValueExact();
+            } else if (type == byte.class || type == Byte.class) {
+                return new BigDecimal(text).byteValueExact();
+            }
+        } catch (ArithmeticException | NumberFormatException e) {
+            throw new IllegalArgumentException(text + " is not a valid " + type.getSimpleName());
+        }
+        if (type == boolean.class || type == Boolean.class) {
+            return bool(text);
+        }
+        return type == Duration.class ? duration(text) : type.isEnum() ? constant(type, text) : null;
+    }
+
+    private static boolean bool(String text) {
+        return switch (text.toLowerCase(Locale.ROOT)) {
+            case "true", "yes", "on" -> true;
+            case "false", "no", "off" -> false;
+            default -> throw new IllegalArgumentException(text + " is neither true nor false");
+        };
+    }
+
+    private static Duration duration(String text) {
+        Matcher parts = DURATION.matcher(text);
+        if (parts.matches()) {
+            return Duration.of(Long.parseLong(parts.group(1)), UNITS.get(parts.group(2)));
+        }
+        if (text.startsWith("P")) {
+            return Duration.parse(text);
+        }
+        throw new IllegalArgumentException(text + " is not a duration such as 500ms, 30s or PT30S");
+    }
+
+    private static Object constant(Class<?> type, String text) {
+        for (Object constant : type.getEnumConstants()) {
+            if (((Enum<?>) constant).name().equalsIgnoreCase(text.replace('-', '_'))) {
+                return constant;
+            }
+        }
+        throw new IllegalArgumentException(text + " is not one of " + Arrays.toString(type.getEnumConstants()));
+    }
+
+    /** The tree in the shape that Gson expects for the type. */
+    private static JsonElement shaped(TypeToken<?> type, JsonElement tree) {
+        Class<?> raw = type.getRawType();
+        if (isList(raw)) {
+            JsonArray items = tree instanceof JsonObject object
+                    ? KeyPaths.indexed(object)
+                    : tree.isJsonPrimitive() ? split(tree.getAsString()) : null;
+            return items == null ? tree : items;
+        }
+        if (!(tree instanceof JsonObject object)) {
+            return tree;
+        }
+        if (Map.class.isAssignableFrom(raw)) {
+            // Where the values are scalars, dots are part of the keys, as in logging.level.com.example.
+            Class<?> values = type.getType() instanceof ParameterizedType map && map.getActualTypeArguments().length == 2
+                    ? TypeToken.get(map.getActualTypeArguments()[1]).getRawType()
+                    : Object.class;
+            boolean isNested = object.asMap().values().stream().anyMatch(value -> !value.isJsonPrimitive());
+            return isBean(values) && !isNested ? KeyPaths.grouped(object, UnaryOperator.identity()) : object;
+        }
+        if (!isBean(raw)) {
+            return object;
+        }
+        // Under both names, because a field may itself be named with underscores.
+        JsonObject members = KeyPaths.grouped(object, UnaryOperator.identity());
+        members.asMap().putAll(KeyPaths.grouped(object, Binder::camelCase).asMap());
+        return members;
+    }
+
+    private static boolean isList(Class<?> type) {
+        return type.isArray() || Collection.class.isAssignableFrom(type);
+    }
+
+    private static boolean isBean(Class<?> type) {
+        return !type.isPrimitive()
+                && !type.isEnum()
+                && !type.isArray()
+                && !type.getName().startsWith("java.");
+    }
+
+    private static JsonArray split(String text) {
+        JsonArray items = new JsonArray();
+        if (!text.isBlank()) {
+            Arrays.stream(text.split(",", -1)).map(String::strip).forEach(items::add);
+        }
+        return items;
+    }
+
+    private static String camelCase(String key) {
+        return WORD_BREAK.matcher(key).replaceAll(letter -> letter.group(1).toUpperCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,167 @@
+package io.meshkit.client;
+
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigFormat;
+import io.meshkit.v1.ConfigText;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class ConfigValuesTest {
+    enum Mode {
+        READ_ONLY,
+        FULL
+    }
+
+    record Pool(int size, boolean fair) {}
+
+    record Settings(
+            String version,
+            int maxRetries,
+            Duration timeout,
+            Mode mode,
+            List<String> hosts,
+            Map<String, Pool> pools,
+            Map<String, String> levels) {
+        Settings {
+            if (maxRetries < 0) {
+                throw new IllegalArgumentException("maxRetries is negative");
+            }
+        }
+    }
+
+    static final class Bean {
+        int port = 80;
+        String name = "unnamed";
+    }
+
+    private static final Settings EXPECTED = new Settings(
+            "1.10",
+            3,
+            Duration.ofSeconds(30),
+            Mode.READ_ONLY,
+            List.of("a", "NO"),
+            Map.of("db", new Pool(5, true)),
+            Map.of("com.example", "debug"));
+
+    private static ConfigValues values(String format, String content) {
+        return ConfigValues.of(ConfigDocument.newBuilder()
+                .setName("app")
+                .setText(ConfigText.newBuilder()
+                        .setFormat(ConfigFormat.valueOf("CONFIG_FORMAT_" + format))
+                        .setContent(content))
+                .build());
+    }
+
+    static Stream<ConfigValues> sameSettings() {
+        String yaml = """
+                # A comment.
+                version: 1.10
+                max-retries: 1
+                defaults: &pool {size: 5, fair: no}
+                timeout: 30s
+                mode: read-only
+                hosts: [a, NO]
+                pools:
+                  db: {<<: *pool, fair: yes}
+                levels: {com.example: debug}
+                ---
+                max-retries: 3
+                ---
+                spring.config.activate.on-profile: prod
+                max-retries: 9
+                """;
+        String properties = """
+                version=1.10
+                max-retries=3
+                timeout=PT30S
+                mode=READ_ONLY
+                hosts[0]=a
+                hosts[1]=NO
+                pools.db.size=5
+                pools.db.fair=TRUE
+                levels.com.example=debug
+                #---
+                spring.config.activate.on-profile=prod
+                max-retries=9
+                """;
+        return Stream.of(
+                values("YAML", yaml),
+                values("YAML", "\uFEFF" + yaml.replace("\n", "\r\n")),
+                values("PROPERTIES", properties),
+                values("PROPERTIES", "\uFEFF" + properties.replace("\n", "\r\n")),
+                values("JSON", """
+                        {"version": 1.10, "max-retries": 3, "timeout": "30s", "mode": "read_only", "hosts": ["a", "NO"],
+                         "pools": {"db": {"size": 5, "fair": true}}, "levels": {"com.example": "debug"}}"""));
+    }
+
+    @ParameterizedTest
+    @MethodSource("sameSettings")
+    void everyFormat_givesTheSameValues(ConfigValues values) {
+        assertThat(values.bind(Settings.class)).isEqualTo(EXPECTED);
+        assertThat(values.get("version")).hasValue("1.10");
+        assertThat(values.get("max-retries")).hasValue("3");
+        assertThat(values.get("hosts[1]")).hasValue("NO");
+        assertThat(values.get("pools.db.size")).hasValue("5");
+        assertThat(values.get("levels.com.example")).hasValue("debug");
+        assertThat(values.get("levels")).hasValue("{\"com.example\":\"debug\"}");
+        assertThat(values.get("pools.web")).isEmpty();
+        assertThat(values.get("hosts[2]")).isEmpty();
+    }
+
+    @Test
+    void bind_bean_keepsTheDefaultsOfMissingKeys() {
+        Bean bean = values("YAML", "port: '8080'").bind(Bean.class);
+
+        assertThat(bean.port).isEqualTo(8080);
+        assertThat(bean.name).isEqualTo("unnamed");
+        assertThat(values("PROPERTIES", "hosts=a, b").bind(Settings.class).hosts()).containsExactly("a", "b");
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "max-retries: 1.5 | maxRetries: 1.5 is not a valid int",
+                "max-retries: 9999999999 | maxRetries: 9999999999 is not a valid int",
+                "max-retries: -1 | maxRetries is negative",
+                "max-retries: | maxRetries",
+                "mode: fast | mode: fast is not one of [READ_ONLY, FULL]",
+                "timeout: 30 | timeout: 30 is not a duration",
+                "pools: {db: {fair: ture}} | pools.db.fair: ture is neither true nor false",
+                "pools: {db: 5} | pools.db: "
+            })
+    void bind_valueThatDoesNotFit_isRefusedWithItsKey(String yaml, String message) {
+        assertThatThrownBy(() -> values("YAML", yaml).bind(Settings.class)).hasMessageContaining(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "YAML | a: 1;b: [;c: : | line 3",
+                "YAML | a: 1;a: 2 | line 2, column 1: the key a is given twice",
+                "YAML | a: &a [*a] | aliases",
+                "JSON | {;\"a\": 1,;} | line 3",
+                "JSON | {} {} | line 1",
+                "JSON | {a: 1} | line 1",
+                "PROPERTIES | a=1;path=C:\\users | line 2"
+            })
+    void of_malformedText_isRefusedWithItsLine(String format, String lines, String message) {
+        assertThatThrownBy(() -> values(format, lines.replace(';', '\n'))).hasMessageContaining(message);
+    }
+
+    @Test
+    void plainText_isNotChecked_andHasNoKeys() {
+        assertThatThrownBy(() -> values("TEXT", "a: [").get("a")).hasMessageContaining("plain text");
+        assertThat(values("YAML", "a: !Ref b\nc: !!com.example.Type {d: 1}").get("c.d")).hasValue("1");
+    }
+}
