@@ -116,6 +116,7 @@
     <guava.version>33.6.0-jre</guava.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <jackson.version>2.23.0</jackson.version>
+    <java-diff-utils.version>4.16</java-diff-utils.version>
     <jetty.version>12.1.5</jetty.version>
     <jline.version>4.5.0</jline.version>
     <jetcd.version>0.8.7</jetcd.version>
@@ -123,6 +124,7 @@
     <jmh.version>1.37</jmh.version>
     <!-- Never newer than 1.9.3. -->
     <jqwik.version>1.9.3</jqwik.version>
+    <json-path.version>2.10.0</json-path.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.13.4</junit.version>
     <lit-html.version>3.3.1</lit-html.version>
@@ -460,6 +462,16 @@
         <groupId>org.eclipse.angus</groupId>
         <artifactId>angus-mail</artifactId>
         <version>${angus-mail.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.github.java-diff-utils</groupId>
+        <artifactId>java-diff-utils</artifactId>
+        <version>${java-diff-utils.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.jayway.jsonpath</groupId>
+        <artifactId>json-path</artifactId>
+        <version>${json-path.version}</version>
       </dependency>
       <dependency>
         <groupId>info.picocli</groupId>

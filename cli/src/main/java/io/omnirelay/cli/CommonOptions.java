@@ -1,5 +1,8 @@
 package io.omnirelay.cli;
 
+import io.omnirelay.cli.output.JsonPathOutput;
+import io.omnirelay.cli.output.JsonPathTemplate;
+
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -23,6 +26,7 @@ import picocli.CommandLine.ScopeType;
 final class CommonOptions {
     private static final String OUTPUT = "--output";
     private static final String SHORT_OUTPUT = "-o";
+    private static final String NO_HEADERS = "--no-headers";
 
     private CommonOptions() {}
 
@@ -47,7 +51,20 @@ final class CommonOptions {
                     .inherited(true)
                     .build());
         }
+        if (spec.findOption("-f") == null
+                && spec.positionalParameters().stream().anyMatch(each -> each.paramLabel().startsWith("FILE"))) {
+            // A flag without effect is enough, because the file that follows it is the usual argument.
+            spec.addOption(OptionSpec.builder("-f").description("May precede the file, as in kubectl.").build());
+        }
         command.getSubcommands().values().stream().distinct().forEach(CommonOptions::addTo);
+    }
+
+    /** The streams for a run. Commands get them before the arguments are parsed, so this only looks for the words. */
+    static Streams shape(Streams streams, List<String> arguments) {
+        Streams shaped = streams.withHeaders(!arguments.contains(NO_HEADERS));
+        return arguments.stream().anyMatch(argument -> argument.contains("jsonpath="))
+                ? shaped.to(new JsonPathOutput(streams.out()))
+                : shaped;
     }
 
     /** The long names of the common options that the command has no use for. */
@@ -65,7 +82,12 @@ final class CommonOptions {
         AnnotatedElement element =
                 user instanceof AnnotatedElement method ? method : user == null ? null : user.getClass();
         IgnoredOptions without = element == null ? null : element.getAnnotation(IgnoredOptions.class);
-        return without == null ? List.of() : List.of(without.value());
+        return without == null ? List.of() : withHeaders(List.of(without.value()));
+    }
+
+    /** A command without output formats has no tables either. */
+    private static List<String> withHeaders(List<String> unused) {
+        return unused.contains(OUTPUT) ? Stream.concat(unused.stream(), Stream.of(NO_HEADERS)).toList() : unused;
     }
 
     /** Before the command runs: refuses a wrong output format, and says which options will have no effect. */
@@ -86,14 +108,18 @@ final class CommonOptions {
                     .flatMap(level -> level.getCommandSpec().mixins().values().stream())
                     .map(CommandSpec::userObject)
                     .filter(GlobalOptions.class::isInstance)
-                    .forEach(options -> checkFormat((GlobalOptions) options, command));
+                    .forEach(options -> checkFormat((GlobalOptions) options, command, streams));
         }
     }
 
     /** Checked first: else a change would be made before it turns out that its result cannot be shown. */
-    private static void checkFormat(GlobalOptions options, CommandSpec command) {
+    private static void checkFormat(GlobalOptions options, CommandSpec command, Streams streams) {
         try {
             options.format();
+            JsonPathTemplate template = options.template();
+            if (template != null && streams.out() instanceof JsonPathOutput out) {
+                out.use(template);
+            }
         } catch (RegistryException e) {
             // The exception that picocli passes to the handler of commands' errors.
             throw new ExecutionException(command.commandLine(), String.valueOf(e.getMessage()), e);

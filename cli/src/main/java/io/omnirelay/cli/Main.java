@@ -1,5 +1,8 @@
 package io.omnirelay.cli;
 
+import io.omnirelay.cli.context.ContextCommand;
+import io.omnirelay.cli.context.VersionCommand;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
@@ -42,7 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Entry point of the {@code omnirelay} command. */
 @Command(
         name = "omnirelay",
-        version = "omnirelay 0.1.0-SNAPSHOT",
+        version = "omnirelay " + VersionCommand.VERSION,
         description = "Runs and operates a MeshKit Registry.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false,
@@ -76,6 +79,8 @@ public final class Main {
                         DoctorCommand.class,
                         ProbeCommand.class,
                         ConsoleCommand.class,
+                        ContextCommand.class,
+                        VersionCommand.class,
                         CompletionCommand.class,
                         ServerCommand.class));
         children.put(MeshCommand.class, MeshSubcommands.COMMANDS);
@@ -93,9 +98,10 @@ public final class Main {
 
     /** Runs the command line and exits with its code. */
     public static void main(String[] args) {
+        List<String> given = Arguments.normalized(Arrays.asList(args));
         NotedOutput out = new NotedOutput(new FileOutputStream(FileDescriptor.out));
         Streams streams = Streams.ofProcess(out);
-        int exitCode = run(args, streams, HeadStart.of(Arrays.asList(args), () -> beQuiet(streams)));
+        int exitCode = run(args, streams, HeadStart.of(given, () -> beQuiet(streams)));
         streams.flush();
         String loss = out.loss();
         if (loss != null && exitCode == 0) {
@@ -105,7 +111,7 @@ public final class Main {
                             "The command took effect, but part of its output is lost.")
                     .setApplied(ErrorDetail.Applied.APPLIED_UNSPECIFIED)
                     .build();
-            exitCode = ErrorPrinter.print(detail, isJson(Arrays.asList(args)), streams);
+            exitCode = ErrorPrinter.print(detail, isJson(given), streams);
         }
         streams.flush();
         LastConnection.end();
@@ -138,8 +144,9 @@ public final class Main {
         return run(args, streams, HeadStart.none());
     }
 
-    public static int run(String[] args, Streams streams, HeadStart headStart) {
-        List<String> given = Arrays.asList(args);
+    public static int run(String[] args, Streams original, HeadStart headStart) {
+        List<String> given = Arguments.normalized(Arrays.asList(args));
+        Streams streams = CommonOptions.shape(original, given);
         for (Program program : Program.ALL) {
             if (!given.isEmpty() && given.get(0).equals(program.name()) && !isOurs(given)) {
                 return run(program, given.subList(1, given.size()), streams);
@@ -152,7 +159,7 @@ public final class Main {
             commandLine.getOut().flush();
             return 0;
         }
-        return commandLine.execute(args);
+        return commandLine.execute(given.toArray(String[]::new));
     }
 
     /** Whether the command queries running nodes, instead of running a node. */
@@ -206,6 +213,12 @@ public final class Main {
                 }
                 if (type == CompletionCommand.class) {
                     return type.cast(new CompletionCommand(streams));
+                }
+                if (type == ContextCommand.class) {
+                    return type.cast(new ContextCommand(streams));
+                }
+                if (type == VersionCommand.class) {
+                    return type.cast(new VersionCommand(streams));
                 }
                 return standard.create(type);
             }

@@ -1,5 +1,17 @@
 package io.omnirelay.cli;
 
+import io.omnirelay.cli.mesh.config.SyncCommand;
+
+import io.omnirelay.cli.mesh.config.RollbackCommand;
+
+import io.omnirelay.cli.mesh.config.ConfigDiffCommand;
+
+import io.omnirelay.cli.mesh.config.EditCommand;
+
+import io.omnirelay.cli.mesh.config.PutCommand;
+
+import io.omnirelay.cli.mesh.bulk.ConfigImportCommand;
+
 import io.omnirelay.cli.mesh.access.AccessCommand;
 import io.omnirelay.cli.mesh.access.BindingsCommand;
 import io.omnirelay.cli.mesh.access.RestoreCommand;
@@ -93,6 +105,8 @@ final class MeshSubcommands {
                     RenewCommand.class,
                     RevokeCertificateCommand.class,
                     IssuingPoliciesCommand.class),
+            ConfigCommand.class,
+            List.of(PutCommand.class, EditCommand.class, ConfigDiffCommand.class, RollbackCommand.class, SyncCommand.class, ConfigImportCommand.class),
             SnapshotCommand.class,
             List.of(SnapshotRestoreCommand.class),
             ShardsCommand.class,

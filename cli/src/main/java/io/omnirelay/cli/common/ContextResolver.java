@@ -1,5 +1,6 @@
 package io.omnirelay.cli.common;
 
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.FileTrouble;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The quorum that a command acts on. One rule holds for all commands, {@code quorum up} and {@code mesh peers list}
  * alike: the quorum that {@code --data} or {@code --context} names, else {@code OMNIRELAY_CONTEXT}, else the one
- * started last in this terminal session, or by this user, else the default one.
+ * started or selected last in this terminal session, or by this user, else the default one.
  *
  * @param clientYaml the file with its connection settings; may not exist yet
  * @param by         what selected it
@@ -33,23 +34,31 @@ public record ContextResolver(Path clientYaml, By by) {
         DEFAULT
     }
 
-    /** @param named by an option: a client.yaml or its directory */
+    /** @param named by an option: a context, a client.yaml or its directory */
     public static ContextResolver of(@Nullable String named, Streams streams) {
         if (named != null && !named.isEmpty()) {
-            return new ContextResolver(file(Path.of(named)), By.OPTION);
+            return new ContextResolver(file(named, streams), By.OPTION);
         }
         String variable = streams.environment().getOrDefault(VARIABLE, "");
-        return variable.isEmpty() ? unnamed(streams) : new ContextResolver(file(Path.of(variable)), By.ENVIRONMENT);
+        return variable.isEmpty() ? unnamed(streams) : new ContextResolver(file(variable, streams), By.ENVIRONMENT);
     }
 
     /** The quorum to use when nothing names one. */
     public static ContextResolver unnamed(Streams streams) {
         StateDirectory state = StateDirectory.of(streams.environment());
-        Path byDefault = state.defaultQuorum().resolve(FILE);
+        ContextResolver byDefault = byDefault(streams);
         Path last = state.rememberedContext();
-        return last == null || isSame(last, byDefault)
-                ? new ContextResolver(byDefault, By.DEFAULT)
-                : new ContextResolver(last, By.STARTED_LAST);
+        return last == null || isSame(last, byDefault.clientYaml) ? byDefault : new ContextResolver(last, By.STARTED_LAST);
+    }
+
+    public static ContextResolver byDefault(Streams streams) {
+        return new ContextResolver(StateDirectory.of(streams.environment()).defaultQuorum().resolve(FILE), By.DEFAULT);
+    }
+
+    /** A client.yaml at that path wins over a context of the same name, because scripts may be older than the name. */
+    private static Path file(String named, Streams streams) {
+        Path file = file(Path.of(named));
+        return Files.exists(file) ? file : NamedContexts.of(streams).find(named).orElse(file);
     }
 
     /** For a directory, its client.yaml, even if the directory does not exist yet. */
@@ -87,11 +96,15 @@ public record ContextResolver(Path clientYaml, By by) {
 
     /** Says which quorum it is if another shell may have selected it. */
     public void tell(Streams streams) {
-        if (by == By.STARTED_LAST) {
-            streams.err()
-                    .println("note: using the quorum in " + directory() + ", which was started last; --context or "
-                            + VARIABLE + " selects another");
-            streams.err().flush();
+        if (by != By.STARTED_LAST) {
+            return;
+        }
+        Optional<String> name = NamedContexts.of(streams).nameOf(clientYaml);
+        if (name.isEmpty() || !StateDirectory.of(streams.environment()).remembersForThisSession()) {
+            streams.note("using "
+                    + name.map(context -> "the context " + context)
+                            .orElseGet(() -> "the quorum in " + directory() + ", which was started last")
+                    + "; --context or " + VARIABLE + " selects another");
         }
     }
 
@@ -124,7 +137,7 @@ public record ContextResolver(Path clientYaml, By by) {
     private String hint() {
         return by == By.DEFAULT
                 ? "Start one with `omnirelay quorum up`, or select one with --context or " + VARIABLE + "."
-                : "Specify the client.yaml of a quorum, or its directory.";
+                : "Specify the client.yaml of a quorum, or its directory, or a name from omnirelay context list.";
     }
 
     /** Whether both are the same file, even by different links. */

@@ -1,5 +1,8 @@
 package io.omnirelay.cli.common;
 
+import io.meshkit.api.ErrorCode;
+import io.omnirelay.cli.output.JsonPathTemplate;
+
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.TransportMode;
@@ -17,13 +20,14 @@ import picocli.CommandLine.ScopeType;
 /** Options of every command that talks to a quorum. */
 public final class GlobalOptions {
     private static final String TRANSPORT = "OMNIRELAY_TRANSPORT";
+    private static final String JSONPATH = "jsonpath=";
 
     @Option(
             names = "--context",
-            paramLabel = "FILE|DIR",
+            paramLabel = "NAME|FILE|DIR",
             scope = ScopeType.INHERIT,
-            description = "client.yaml of the quorum, or its directory. Default: $$OMNIRELAY_CONTEXT, then the quorum"
-                    + " that was started last, then $$OMNIRELAY_STATE_DIR/quorum, ~/.omnirelay/quorum.")
+            description = "A named context, the client.yaml of the quorum, or its directory. Default: $$OMNIRELAY_CONTEXT, then the quorum"
+                    + " that was selected or started last, then $$OMNIRELAY_STATE_DIR/quorum, ~/.omnirelay/quorum.")
     @Nullable
     String context;
 
@@ -34,9 +38,13 @@ public final class GlobalOptions {
             names = "--output",
             paramLabel = "FORMAT",
             scope = ScopeType.INHERIT,
-            description = "Output format: table (default), wide (all columns), name (names only), json or yaml.")
+            description = "Output format: table (default), wide (all columns), name (names only), json, yaml or"
+                    + " jsonpath=TEMPLATE.")
     @Nullable
     String output;
+
+    @Option(names = "--no-headers", scope = ScopeType.INHERIT, description = "Print tables without their heading.")
+    boolean noHeaders;
 
     @Option(
             names = "--timeout",
@@ -80,7 +88,7 @@ public final class GlobalOptions {
     boolean verbose;
 
     public Format format() {
-        if (json) {
+        if (json || (output != null && output.startsWith(JSONPATH))) {
             return Format.JSON;
         }
         if (output == null) {
@@ -90,8 +98,24 @@ public final class GlobalOptions {
             case "table", "wide", "name" -> Format.TABLE;
             case "json" -> Format.JSON;
             case "yaml" -> Format.YAML;
-            default -> throw OptionValues.invalid("--output", output, "table, wide, name, json or yaml");
+            default -> throw OptionValues.invalid("--output", output, "table, wide, name, json, yaml or jsonpath=TEMPLATE");
         };
+    }
+
+    /** The template that selects from the JSON output; null if there is none. */
+    public @Nullable JsonPathTemplate template() {
+        if (output == null || !output.startsWith(JSONPATH)) {
+            return null;
+        }
+        try {
+            return JsonPathTemplate.parse(output.substring(JSONPATH.length()));
+        } catch (IllegalArgumentException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "--output: " + e.getMessage(),
+                    "For example: -o jsonpath='{.peers[*].id}'. The paths are those of -o json.",
+                    e);
+        }
     }
 
     /** What tables show of each record. */

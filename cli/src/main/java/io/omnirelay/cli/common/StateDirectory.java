@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Where the command keeps what it must remember between calls: {@code context} names the client.yaml of the quorum that
- * was started last, and {@code sessions/} the one that each terminal session has started last.
+ * was started or selected last, and {@code sessions/} the same for each terminal session.
  *
  * @param path {@code $OMNIRELAY_STATE_DIR}, or {@code ~/.omnirelay}
  */
@@ -44,6 +44,11 @@ public record StateDirectory(Path path) {
                 .flatMap(session -> read(sessions().resolve(session)))
                 .or(() -> read(path.resolve("context")))
                 .orElse(null);
+    }
+
+    /** Whether the remembered context was chosen in this terminal session. */
+    boolean remembersForThisSession() {
+        return TerminalSession.name().flatMap(session -> read(sessions().resolve(session))).isPresent();
     }
 
     private Path sessions() {

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.console;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
@@ -112,11 +114,11 @@ final class Nodes implements AutoCloseable {
             Path key = context.key();
             TrustManager[] trusted = ca == null
                     ? null
-                    : new TrustManager[] {TrustedCas.of(List.of(PemMaterial.certificates(Files.readString(ca))))};
+                    : new TrustManager[] {TrustedCas.of(List.of(PemMaterial.certificates(TextFiles.read(ca))))};
             KeyManager[] own = certificate == null || key == null
                     ? null
                     : new KeyManager[] {
-                        OneKey.of(new TlsMaterial(Files.readString(certificate), Files.readString(key), null))
+                        OneKey.of(new TlsMaterial(TextFiles.read(certificate), TextFiles.read(key), null))
                     };
             SSLContext tls = SSLContext.getInstance("TLSv1.3");
             tls.init(own, trusted, null);
@@ -194,7 +196,7 @@ final class Nodes implements AutoCloseable {
         });
         if (tokenFile != null) {
             request.header(
-                    "authorization", "Bearer " + Files.readString(tokenFile).strip());
+                    "authorization", "Bearer " + TextFiles.read(tokenFile).strip());
         }
         return request.build();
     }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.doctor;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.omnirelay.cli.doctor.CertificateChecks.Dated;
 import io.omnirelay.cli.output.FileTrouble;
 import io.omnirelay.pki.Pem;
@@ -23,7 +25,7 @@ public final class CertificateFiles {
      */
     public static List<Finding> own(String subject, String what, Path file, String help, String command) {
         try {
-            X509Certificate first = Pem.certificates(Files.readString(file)).get(0);
+            X509Certificate first = Pem.certificates(TextFiles.read(file)).get(0);
             return CertificateChecks.own(List.of(dated(subject, what, first)), Instant.now(), help, command);
         } catch (IOException e) {
             return List.of(Check.CERTIFICATE.unknown(subject, file + " cannot be read: " + FileTrouble.reason(e)));
@@ -36,7 +38,7 @@ public final class CertificateFiles {
     public static List<Finding> authorities(Path file) {
         try {
             List<Dated> all = new ArrayList<>();
-            for (X509Certificate each : Pem.certificates(Files.readString(file))) {
+            for (X509Certificate each : Pem.certificates(TextFiles.read(file))) {
                 all.add(dated("quorum", each.getSubjectX500Principal().getName(), each));
             }
             return CertificateChecks.authorities(all, Instant.now());

@@ -29,7 +29,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
  * <p>It may have any size: it is read once to check it, and again to hand out its records. Only their names and the
  * clusters stay in memory.
  */
-public final class MeshFile implements AutoCloseable {
+public final class MeshFile implements Records {
     public static final String API_VERSION = "meshkit.io/v1";
     public static final String KIND = "Mesh";
 
@@ -62,23 +62,17 @@ public final class MeshFile implements AutoCloseable {
     /**
      * Reads and checks the whole file.
      *
-     * @param name   of the file, or "-" for standard input
      * @param wanted the kinds of records to take from it
      * @throws RegistryException INVALID_REQUEST naming every fault with its line
      */
-    public static MeshFile open(String name, InputStream standardInput, Set<RecordKind> wanted) {
-        TextFile text = TextFile.open(name, standardInput);
-        try {
-            MeshFile file = new MeshFile(text, wanted);
-            file.check();
-            return file;
-        } catch (RuntimeException e) {
-            text.close();
-            throw e;
-        }
+    static MeshFile open(TextFile text, Set<RecordKind> wanted) {
+        MeshFile file = new MeshFile(text, wanted);
+        file.check();
+        return file;
     }
 
     /** How many of the wanted records there are. */
+    @Override
     public int size() {
         return wanted.stream().mapToInt(kind -> counts.getOrDefault(kind, 0)).sum();
     }
@@ -89,6 +83,7 @@ public final class MeshFile implements AutoCloseable {
      *
      * @param sink returns whether it wants more
      */
+    @Override
     public void forEach(BiPredicate<RecordKind, Message> sink) {
         try {
             handOut(sink);

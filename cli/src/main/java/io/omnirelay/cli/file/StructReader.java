@@ -1,5 +1,13 @@
 package io.omnirelay.cli.file;
 
+import io.omnirelay.cli.output.JsonTree;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
 import com.google.protobuf.ListValue;
 import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
@@ -16,7 +24,11 @@ import org.yaml.snakeyaml.nodes.Tag;
 
 /** Reads a YAML tree as a free JSON document: here YAML decides the type of a scalar. */
 public final class StructReader {
+    /** A version such as 1.10, which as a number would lose its last digit. */
+    private static final Pattern LOSES_ZERO = Pattern.compile("\\d+\\.[1-9]\\d*0");
+
     private final Faults faults;
+    private final List<String> emptyKeys = new ArrayList<>();
 
     public StructReader(Faults faults) {
         this.faults = faults;
@@ -28,10 +40,24 @@ public final class StructReader {
      * @throws RegistryException INVALID_REQUEST naming what is wrong and where
      */
     public static Struct parse(String file, String text) {
+        return parse(file, text, key -> {});
+    }
+
+    /** @param emptyKeys receives the line and the path of each key that has no value, and is therefore null */
+    public static Struct parse(String file, String text, Consumer<String> emptyKeys) {
         Faults faults = new Faults(file);
-        Struct struct = new StructReader(faults).struct(YamlText.parse(file, text), "");
+        StructReader reader = new StructReader(faults);
+        Struct struct = reader.struct(YamlText.parse(file, text), "");
         faults.throwIfAny();
+        reader.emptyKeys.forEach(emptyKeys);
         return struct;
+    }
+
+    /** Whether a YAML number looks like a version that would change. In JSON, a number is always meant as one. */
+    private static boolean isVersion(ScalarNode scalar, String path) {
+        String text = scalar.getValue();
+        boolean isNamedSo = path.toLowerCase(Locale.ROOT).endsWith("version") && text.matches("\\d+\\.\\d*0");
+        return !JsonTree.isJson(scalar) && (isNamedSo || LOSES_ZERO.matcher(text).matches());
     }
 
     Struct struct(Node node, String path) {
@@ -67,6 +93,9 @@ public final class StructReader {
         String text = scalar.getValue();
         Tag tag = scalar.getTag();
         if (tag.equals(Tag.NULL)) {
+            if (text.isEmpty() && !path.contains("[")) {
+                emptyKeys.add("line " + (scalar.getStartMark().getLine() + 1) + ": " + path);
+            }
             return value.setNullValue(NullValue.NULL_VALUE).build();
         }
         // Readers of YAML 1.1, YAML 1.2 and JSON must agree on the value: else each program may read it differently.
@@ -74,6 +103,10 @@ public final class StructReader {
             case TEXT -> value.setStringValue(text);
             case BOOLEAN -> value.setBoolValue(text.equalsIgnoreCase("true"));
             case NUMBER -> {
+                if (isVersion(scalar, path)) {
+                    String number = new BigDecimal(text).stripTrailingZeros().toPlainString();
+                    faults.add(scalar, path, text + " would become " + number + ": quote it if it is text, else write " + number);
+                }
                 try {
                     value.setNumberValue(FreeNumbers.parse(text));
                 } catch (IllegalArgumentException e) {

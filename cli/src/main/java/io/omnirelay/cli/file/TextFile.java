@@ -1,5 +1,7 @@
 package io.omnirelay.cli.file;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.FileTrouble;
@@ -72,7 +74,7 @@ final class TextFile implements AutoCloseable {
             byte[] begin = bytes.readNBytes(3);
             bytes.close();
             bytes = Files.newInputStream(path);
-            Charset charset = charset(begin);
+            Charset charset = TextFiles.charset(begin);
             if (charset == StandardCharsets.UTF_8 && isMark(begin)) {
                 bytes.skipNBytes(begin.length);
             }
@@ -81,13 +83,6 @@ final class TextFile implements AutoCloseable {
             bytes.close();
             throw e;
         }
-    }
-
-    /** Windows shells write UTF-16, and Windows editors put a byte order mark before UTF-8. */
-    static Charset charset(byte[] begin) {
-        boolean wide =
-                begin.length >= 2 && (begin[0] == (byte) 0xFE || begin[0] == (byte) 0xFF) && (begin[0] ^ begin[1]) == 1;
-        return wide ? StandardCharsets.UTF_16 : StandardCharsets.UTF_8;
     }
 
     private static boolean isMark(byte[] begin) {

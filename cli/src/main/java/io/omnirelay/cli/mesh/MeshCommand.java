@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh;
 
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;
@@ -80,7 +81,8 @@ public final class MeshCommand {
         return view(method, request, response -> details(record.apply(response)));
     }
 
-    private void details(Message record) {
+    /** Shows a record to people. */
+    public void details(Message record) {
         if (global.rows() == Rows.NAMES) {
             streams.out().println(RecordKind.nameOf(record));
         } else {
@@ -147,7 +149,7 @@ public final class MeshCommand {
         WatchView view = global.format() != Format.TABLE
                 ? new LineView(streams, global.format())
                 : streams.redraws() && global.rows() != Rows.NAMES
-                        ? new LiveTable<>(streams(), watched, streams.window())
+                        ? new LiveTable<>(streams().withHeaders(true), watched, streams.window())
                         : new RowView<>(streams(), watched);
         return WatchRun.run(this, watched.request(list), true, view);
     }
@@ -331,6 +333,7 @@ public final class MeshCommand {
             case io.meshkit.v1.RebalancePlan plan -> one(RebalanceTexts.PLANS, plan);
             case io.meshkit.v1.Approval approval -> one(PolicyTexts.APPROVALS, approval);
             case io.meshkit.v1.ActionPolicy policy -> one(PolicyTexts.POLICIES, policy);
+            case io.meshkit.v1.ConfigDocument config when config.hasText() -> one(Tables.CONFIG, config);
             default -> Details.print(record, streams());
         }
     }

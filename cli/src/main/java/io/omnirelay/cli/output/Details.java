@@ -1,5 +1,6 @@
 package io.omnirelay.cli.output;
 
+
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -97,6 +98,10 @@ public final class Details {
                 for (String line : Json.yaml(document).stripTrailing().split("\n", -1)) {
                     lines.add(new Line(depth + 1, line, ""));
                 }
+            }
+            case String text when text.contains("\n") -> {
+                lines.add(new Line(depth, label, ""));
+                text.lines().forEach(line -> lines.add(new Line(depth + 1, "", "| " + line)));
             }
             case Timestamp time -> lines.add(new Line(depth, label, Names.of(time)));
             case Duration duration -> lines.add(new Line(depth, label, Names.of(duration)));

@@ -35,6 +35,9 @@ public final class JsonTree {
     /** With a larger exponent, a plain decimal would be nothing but zeros. */
     private static final int EXPONENT_MAX = 400;
 
+    /** The name in the marks of all nodes. */
+    private static final String SOURCE = "JSON";
+
     private final JsonParser json;
 
     /** Members of the outermost object whose items are handed out instead of kept. */
@@ -57,6 +60,11 @@ public final class JsonTree {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** Whether the node was read from JSON, and not from YAML. */
+    public static boolean isJson(Node node) {
+        return node.getStartMark().getName().equals(SOURCE);
     }
 
     /** Whether the text is JSON; checked without keeping any of it in memory. */
@@ -165,6 +173,6 @@ public final class JsonTree {
 
     private Mark mark() {
         JsonLocation at = json.currentTokenLocation();
-        return new Mark("", 0, at.getLineNr() - 1, at.getColumnNr() - 1, new int[0], 0);
+        return new Mark(SOURCE, 0, at.getLineNr() - 1, at.getColumnNr() - 1, new int[0], 0);
     }
 }

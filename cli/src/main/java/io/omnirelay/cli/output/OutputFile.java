@@ -1,5 +1,11 @@
 package io.omnirelay.cli.output;
 
+import java.nio.file.attribute.PosixFilePermission;
+
+import java.nio.file.attribute.PosixFileAttributes;
+
+import java.util.Set;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.BufferedOutputStream;
@@ -41,7 +47,7 @@ public final class OutputFile {
             Path fresh = target.resolveSibling("." + target.getFileName() + ".new-"
                     + ProcessHandle.current().pid());
             try {
-                fill(fresh, content);
+                prepare(fresh, target, content);
                 replace(target, fresh);
             } finally {
                 Files.deleteIfExists(fresh);
@@ -52,6 +58,29 @@ public final class OutputFile {
                     "cannot write " + name + ": " + FileTrouble.reason(e),
                     "What was there before is unchanged.",
                     e);
+        }
+    }
+
+    /** Writes the file that is to replace the target. It gets the target's permissions before it gets any content. */
+    public static void prepare(Path fresh, Path target, Consumer<PrintStream> content) throws IOException {
+        Files.write(fresh, new byte[0]);
+        if (Files.exists(target) && Files.getFileAttributeView(target, PosixFileAttributeView.class) != null) {
+            Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(target);
+            permissions.add(PosixFilePermission.OWNER_WRITE);
+            Files.setPosixFilePermissions(fresh, permissions);
+            keepOwner(target, fresh);
+        }
+        fill(fresh, content);
+    }
+
+    private static void keepOwner(Path before, Path fresh) {
+        try {
+            PosixFileAttributes old = Files.readAttributes(before, PosixFileAttributes.class);
+            PosixFileAttributeView view = Files.getFileAttributeView(fresh, PosixFileAttributeView.class);
+            view.setGroup(old.group());
+            view.setOwner(old.owner());
+        } catch (IOException e) {
+            // Only root may give a file to another user, so the file then belongs to the one who writes it.
         }
     }
 

@@ -21,6 +21,7 @@ import java.util.Map;
  * @param errTerminal whether a person reads the progress
  * @param environment variables, used instead of the process's
  * @param rows        what tables show of each record
+ * @param headers     whether tables have a heading
  */
 public record Streams(
         InputStream in,
@@ -30,7 +31,8 @@ public record Streams(
         boolean outTerminal,
         boolean errTerminal,
         Map<String, String> environment,
-        Rows rows) {
+        Rows rows,
+        boolean headers) {
 
     /** What tables show of each record. */
     public enum Rows {
@@ -43,7 +45,8 @@ public record Streams(
     }
 
     public Streams {
-        out = outTerminal ? TerminalText.of(out) : out;
+        // A filter passes its text on to a stream that is already safe for a terminal.
+        out = outTerminal && !(out instanceof JsonPathOutput) ? TerminalText.of(out) : out;
         err = errTerminal ? TerminalText.of(err) : err;
     }
 
@@ -55,14 +58,24 @@ public record Streams(
             boolean outTerminal,
             boolean errTerminal,
             Map<String, String> environment) {
-        this(in, out, err, inTerminal, outTerminal, errTerminal, environment, Rows.FITTING);
+        this(in, out, err, inTerminal, outTerminal, errTerminal, environment, Rows.FITTING, true);
     }
 
     /** The same streams with another choice of rows. */
     public Streams with(Rows wanted) {
         return wanted == rows
                 ? this
-                : new Streams(in, out, err, inTerminal, outTerminal, errTerminal, environment, wanted);
+                : new Streams(in, out, err, inTerminal, outTerminal, errTerminal, environment, wanted, headers);
+    }
+
+    public Streams withHeaders(boolean wanted) {
+        return new Streams(in, out, err, inTerminal, outTerminal, errTerminal, environment, rows, wanted);
+    }
+
+    /** Prints a remark on standard error at once. */
+    public void note(String text) {
+        err.println("note: " + Visible.line(text));
+        err.flush();
     }
 
     /** The process's own streams, in UTF-8 and buffered. */
@@ -105,7 +118,7 @@ public record Streams(
 
     /** The same streams with another output. */
     public Streams to(PrintStream other) {
-        return new Streams(in, other, err, inTerminal, outTerminal, errTerminal, environment, rows);
+        return new Streams(in, other, err, inTerminal, outTerminal, errTerminal, environment, rows, headers);
     }
 
     /** Whether the output is a terminal on which a table can be redrawn. */

@@ -202,7 +202,9 @@ public final class Table<E> {
             TableFit fit = TableFit.of(columns.stream().map(Column::weight).toList(), wanted, GAP.length(), widthMax);
             shown = fit.columns().stream().map(columns::get).toList();
             widths = fit.widths();
-            line(shown.stream().map(Column::heading).toList(), column -> Colour.BOLD);
+            if (streams.headers()) {
+                line(shown.stream().map(Column::heading).toList(), column -> Colour.BOLD);
+            }
             waiting.forEach(this::row);
             waiting.clear();
         }

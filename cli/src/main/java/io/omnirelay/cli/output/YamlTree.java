@@ -55,8 +55,17 @@ final class YamlTree {
         }
         ScalarNode scalar = (ScalarNode) node;
         boolean plain = !scalar.getTag().equals(Tag.STR) || isPlain(scalar.getValue());
-        return new ScalarNode(
-                scalar.getTag(), scalar.getValue(), null, null, plain ? ScalarStyle.PLAIN : ScalarStyle.DOUBLE_QUOTED);
+        ScalarStyle quoted = isBlock(scalar.getValue()) ? ScalarStyle.LITERAL : ScalarStyle.DOUBLE_QUOTED;
+        return new ScalarNode(scalar.getTag(), scalar.getValue(), null, null, plain ? ScalarStyle.PLAIN : quoted);
+    }
+
+    /** Whether the text is lines that stay the same as a block, also when that is indented or its end is stripped. */
+    private static boolean isBlock(String text) {
+        return text.contains("\n")
+                && text.stripTrailing().length() + (text.endsWith("\n") ? 1 : 0) == text.length()
+                && !Character.isWhitespace(text.charAt(0))
+                && !text.contains(" \n")
+                && text.codePoints().allMatch(c -> c == '\n' || (c >= ' ' && c <= '~') || Character.isLetter(c));
     }
 
     private static boolean isPlain(String text) {

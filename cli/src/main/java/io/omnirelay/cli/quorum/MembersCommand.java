@@ -131,7 +131,7 @@ final class MembersCommand {
     }
 
     @Command(
-            description =
+            aliases = "delete", description =
                     "Removes a member permanently; its process stops. A leader must transfer its leadership first.")
     int remove(
             @Parameters(paramLabel = "NODE", description = "The member's id.") String node,

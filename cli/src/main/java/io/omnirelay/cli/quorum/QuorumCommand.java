@@ -98,10 +98,11 @@ public final class QuorumCommand {
                     meant.clientYaml() + " names a quorum whose nodes are not in " + meant.directory(),
                     "Start and stop them on their hosts, or name the directory of a quorum with --data.");
         }
-        ContextResolver here = ContextResolver.unnamed(streams);
+        ContextResolver last = ContextResolver.unnamed(streams);
+        ContextResolver here = isOfElsewhere(last) ? ContextResolver.byDefault(streams) : last;
         streams.err()
                 .println("note: this is about the quorum in " + here.directory() + ": the nodes of the one that "
-                        + ContextResolver.VARIABLE + " names are elsewhere");
+                        + (meant.by() == By.ENVIRONMENT ? ContextResolver.VARIABLE : "the current context") + " names are elsewhere");
         return here;
     }
 
@@ -112,8 +113,9 @@ public final class QuorumCommand {
         return Files.exists(meant.clientYaml()) && !own && meant.regions().isEmpty();
     }
 
+    /** The directory is made absolute, so that it is never taken for the name of a context. */
     private @Nullable String named() {
-        return data == null ? global.context() : data.toString();
+        return data == null ? global.context() : data.toAbsolutePath().toString();
     }
 
     /** The command that starts the nodes of a directory, as it has to be typed here. */
@@ -133,7 +135,7 @@ public final class QuorumCommand {
     /** A session with the selected quorum, which need not be on this machine. */
     Session session() {
         if (data != null) {
-            global.useContext(data.toString());
+            global.useContext(data.toAbsolutePath().toString());
         }
         return Session.ofOneRegion(global, streams);
     }

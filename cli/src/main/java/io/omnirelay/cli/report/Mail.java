@@ -1,5 +1,7 @@
 package io.omnirelay.cli.report;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.v1.MailTarget;
 import io.omnirelay.cli.output.Visible;
 import jakarta.mail.Message.RecipientType;
@@ -53,7 +55,7 @@ record Mail(MailTarget target, Path file) implements Receiver {
                 Transport.send(
                         mail,
                         target.getUser(),
-                        Files.readString(file.resolveSibling(target.getPasswordFile()))
+                        TextFiles.read(file.resolveSibling(target.getPasswordFile()))
                                 .strip());
             }
         } catch (MessagingException e) {

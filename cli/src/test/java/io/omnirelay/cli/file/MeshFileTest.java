@@ -20,10 +20,10 @@ class MeshFileTest {
 
     private static List<Message> records(String text) {
         List<Message> records = new ArrayList<>();
-        try (MeshFile file = MeshFile.open(
+        try (Records file = Records.open(
                 "-",
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
-                EnumSet.allOf(RecordKind.class))) {
+                EnumSet.allOf(RecordKind.class), note -> {})) {
             file.forEach((kind, record) -> records.add(record));
             assertThat(records).hasSize(file.size());
         }

@@ -54,6 +54,8 @@ class StructReaderTest {
                 "0o755",
                 "01234",
                 "007",
+                "1.10",
+                "3.20",
                 "0x1F",
                 "72225e2",
                 "12e03",
@@ -79,6 +81,13 @@ class StructReaderTest {
     void numberThatWouldChange_isRefused_inYamlAndJson(String number) {
         assertThatThrownBy(() -> read("id: " + number)).hasMessageContaining("line 1, column 5: id: " + number);
         assertThatThrownBy(() -> read("{\"id\": " + number + "}")).hasMessageContaining("in quotes");
+    }
+
+    @Test
+    void trailingZero_isRefusedOnlyWhereItMayBeAVersion() {
+        assertThatThrownBy(() -> read("apiVersion: 2.0")).hasMessageContaining("2.0 would become 2: quote it");
+        assertThat(read("ratio: 1.0\nsmall: 0.00000010")).isEqualTo("{\"ratio\":1,\"small\":1.0E-7}");
+        assertThat(read("{\"version\": 1.10}")).isEqualTo("{\"version\":1.1}");
     }
 
     @Test

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** A binding's fields as options. */
 final class BindingFields {
     @Option(
-            names = "--file",
+            names = {"-f", "--file"},
             paramLabel = "FILE",
             description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable

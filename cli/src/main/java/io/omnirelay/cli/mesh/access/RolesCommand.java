@@ -76,7 +76,7 @@ public final class RolesCommand {
             @Option(names = "--label", paramLabel = "KEY=VALUE", description = "Repeatable.") @Nullable
                     Map<String, String> labels,
             @Option(
-                            names = "--file",
+                            names = {"-f", "--file"},
                             paramLabel = "FILE",
                             description = "Read the role from a YAML or JSON file; - for standard input.")
                     @Nullable

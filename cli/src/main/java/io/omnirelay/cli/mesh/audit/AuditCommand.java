@@ -183,7 +183,7 @@ public final class AuditCommand {
                     long to,
             @Mixin AuditPeriod period,
             @Option(
-                            names = {"-o", "--file"},
+                            names = {"-o", "-f", "--file"},
                             paramLabel = "FILE",
                             description = "Output file. Default: standard output.")
                     @Nullable

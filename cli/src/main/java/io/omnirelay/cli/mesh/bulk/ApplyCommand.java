@@ -29,6 +29,6 @@ public final class ApplyCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return flags.run(mesh, file.name(), OnExisting.UPDATE, dryRun, true).exitCode();
+        return flags.run(mesh, file, OnExisting.UPDATE, dryRun, true).exitCode();
     }
 }

@@ -32,7 +32,7 @@ public final class DiffCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        ImportSummary summary = flags.run(mesh, file.name(), OnExisting.UPDATE, true, true);
+        ImportSummary summary = flags.run(mesh, file, OnExisting.UPDATE, true, true);
         boolean differs = summary.of(Fate.CREATED) + summary.of(Fate.CHANGED) > 0;
         return summary.exitCode() != 0 ? summary.exitCode() : differs ? 1 : 0;
     }

@@ -55,7 +55,7 @@ public final class ExportCommand implements Callable<Integer> {
     MeshCommand mesh;
 
     @Option(
-            names = {"-o", "--file"},
+            names = {"-o", "-f", "--file"},
             paramLabel = "FILE",
             description = "Output file. Default: standard output.")
     @Nullable

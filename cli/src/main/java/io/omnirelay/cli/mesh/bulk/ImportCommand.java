@@ -26,30 +26,17 @@ public final class ImportCommand implements Callable<Integer> {
     @ParentCommand
     MeshCommand mesh;
 
-    @Parameters(paramLabel = "FILE", description = "YAML or JSON file of kind Mesh; - for standard input.")
-    String file;
+    @Mixin
+    RecordsFile file;
 
-    @Option(names = "--dry-run", description = "Show each record that would change, without changing anything.")
-    boolean dryRun;
-
-    @Option(names = "--skip-existing", description = "Skip records that exist and differ.")
-    boolean skipExisting;
-
-    @Option(
-            names = "--upsert",
-            description = "Update existing records to match the file; fields that the file omits are cleared.")
-    boolean upsert;
+    @Mixin
+    ImportMode mode;
 
     @Mixin
     ImportFlags flags;
 
     @Override
     public Integer call() {
-        if (skipExisting && upsert) {
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "--skip-existing and --upsert are mutually exclusive", "");
-        }
-        OnExisting onExisting = upsert ? OnExisting.UPDATE : skipExisting ? OnExisting.SKIP : OnExisting.FAIL;
-        return flags.run(mesh, file, onExisting, dryRun, dryRun).exitCode();
+        return flags.run(mesh, file, mode.onExisting(), mode.dryRun, mode.dryRun).exitCode();
     }
 }

@@ -1,5 +1,8 @@
 package io.omnirelay.cli.mesh.bulk;
 
+import io.omnirelay.cli.file.Records;
+import java.util.function.Supplier;
+
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
@@ -37,15 +40,6 @@ final class ImportFlags {
     private static final int INTERRUPTED = 130;
 
     @Option(
-            names = "--only",
-            split = ",",
-            paramLabel = "KIND",
-            description = "Records of these kinds only: clusters, peers, shards, config, quotas,"
-                    + " rebalancePolicies, services, roles, bindings, issuingPolicies, policies.")
-    @Nullable
-    List<String> only;
-
-    @Option(
             names = "--concurrency",
             paramLabel = "N",
             description = "Number of records in flight, 1–1024. Default: ${DEFAULT-VALUE}.")
@@ -72,15 +66,20 @@ final class ImportFlags {
     @Nullable
     String ticket;
 
+    ImportSummary run(MeshCommand mesh, RecordsFile file, OnExisting onExisting, boolean dryRun, boolean detailed) {
+        return run(mesh, file.name(), () -> file.open(mesh.streams()), onExisting, dryRun, detailed);
+    }
+
     /**
      * Runs the import and reports its results.
      *
-     * @param file     a name, or "-" for standard input
+     * @param file     named in the default reason
+     * @param source   opens the file
      * @param dryRun   only ask the registry what would happen
      * @param detailed report each record that changes
      * @return the results of all records
      */
-    ImportSummary run(MeshCommand mesh, String file, OnExisting onExisting, boolean dryRun, boolean detailed) {
+    ImportSummary run(MeshCommand mesh, String file, Supplier<Records> source, OnExisting onExisting, boolean dryRun, boolean detailed) {
         if (concurrency < 1 || concurrency > 1024) {
             throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }
@@ -89,8 +88,7 @@ final class ImportFlags {
         String id = importId == null ? UUID.randomUUID().toString() : importId;
         ImportSummary summary = new ImportSummary();
         List<String> changes = new ArrayList<>();
-        try (MeshFile records = MeshFile.open(
-                        file, streams.in(), only == null ? EnumSet.allOf(RecordKind.class) : RecordKind.ofKeys(only));
+        try (Records records = source.get();
                 Session session = Session.open(mesh.global(), streams, RECORD_TIMEOUT_DEFAULT)) {
             RecordVerbs verbs = new RecordVerbs(session.client(), session.settings());
             boolean isFirst = QuorumLevel.isFirst(session, true);

@@ -1,5 +1,12 @@
 package io.omnirelay.cli.mesh.bulk;
 
+import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.file.Records;
+import io.omnirelay.cli.output.Streams;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import org.jspecify.annotations.Nullable;
@@ -11,7 +18,7 @@ final class RecordsFile {
     @Parameters(
             arity = "0..1",
             paramLabel = "FILE",
-            description = "YAML or JSON file of kind Mesh; - for standard input.")
+            description = "YAML or JSON file of kind Mesh, or Consul services in JSON; - for standard input.")
     @Nullable
     String argument;
 
@@ -21,6 +28,20 @@ final class RecordsFile {
             description = "Same as the FILE argument.")
     @Nullable
     String option;
+
+    @Option(
+            names = "--only",
+            split = ",",
+            paramLabel = "KIND",
+            description = "Records of these kinds only: clusters, peers, shards, config, quotas,"
+                    + " rebalancePolicies, services, roles, bindings, issuingPolicies, policies.")
+    @Nullable
+    List<String> only;
+
+    Records open(Streams streams) {
+        Set<RecordKind> kinds = only == null ? EnumSet.allOf(RecordKind.class) : RecordKind.ofKeys(only);
+        return Records.open(name(), streams.in(), kinds, streams::note);
+    }
 
     /** @throws RegistryException INVALID_REQUEST unless exactly one is given */
     String name() {

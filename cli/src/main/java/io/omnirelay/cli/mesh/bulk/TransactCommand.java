@@ -29,7 +29,7 @@ public final class TransactCommand implements Callable<Integer> {
     MeshCommand mesh;
 
     @Option(
-            names = "--file",
+            names = {"-f", "--file"},
             required = true,
             paramLabel = "FILE",
             description = "YAML or JSON file with the operations; - for standard input.")

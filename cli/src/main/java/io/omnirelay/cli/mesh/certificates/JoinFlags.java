@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh.certificates;
 
+import io.omnirelay.transport.internal.TextFiles;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
@@ -91,7 +93,7 @@ public final class JoinFlags {
         }
         if (!tokenFile.equals("-")) {
             try {
-                return Files.readString(Path.of(tokenFile));
+                return TextFiles.read(Path.of(tokenFile));
             } catch (IOException e) {
                 throw OptionValues.invalid("--token-file", tokenFile, "a readable file: " + FileTrouble.reason(e));
             }

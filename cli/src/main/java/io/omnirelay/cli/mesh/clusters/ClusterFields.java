@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 /** A cluster's fields as options. Fields that are not given stay unchanged. */
 final class ClusterFields {
     @Option(
-            names = "--file",
+            names = {"-f", "--file"},
             paramLabel = "FILE",
             description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable

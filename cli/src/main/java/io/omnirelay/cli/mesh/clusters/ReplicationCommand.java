@@ -127,7 +127,7 @@ public final class ReplicationCommand {
         }
     }
 
-    @Command(description = "Stops replicating to a region. It stays read-only until it leaves.")
+    @Command(aliases = "delete", description = "Stops replicating to a region. It stays read-only until it leaves.")
     int remove(@Parameters(paramLabel = "REGION", description = REGION) String region, @Mixin MutationFlags flags) {
         flags.confirm("remove", region, mesh.streams());
         return atPrimary(

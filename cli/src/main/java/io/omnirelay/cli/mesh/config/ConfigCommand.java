@@ -1,5 +1,14 @@
 package io.omnirelay.cli.mesh.config;
 
+import com.google.protobuf.Message;
+import com.google.protobuf.Value;
+import io.meshkit.client.ConfigValues;
+import io.meshkit.v1.GetConfigVersionResponse;
+import io.meshkit.v1.ListConfigHistoryRequest;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.file.ConfigContent;
+import io.omnirelay.cli.output.Streams;
+
 import com.google.protobuf.Struct;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -36,15 +45,19 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh config}. */
 @Command(
         name = "config",
-        description = "Manages config documents: named JSON documents.",
+        description = "Manages config documents: files such as application.yml, and JSON objects.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 public final class ConfigCommand {
-    private static final String NAME = "The document's name.";
+    static final String NAME = "The document's name.";
 
     @ParentCommand
     MeshCommand mesh;
+
+    public MeshCommand mesh() {
+        return mesh;
+    }
 
     @Command(description = "Lists documents in order of name.")
     int list(
@@ -72,40 +85,88 @@ public final class ConfigCommand {
         return mesh.list(ConfigServiceGrpc.getListConfigMethod(), request, ConfigDocument.class, Tables.CONFIG, flags);
     }
 
-    @Command(aliases = "show", description = "Shows one document.")
-    int get(@Parameters(paramLabel = "NAME", defaultValue = "mesh", description = NAME) String name) {
-        return mesh.show(
-                ConfigServiceGrpc.getGetConfigMethod(),
-                GetConfigRequest.newBuilder().setName(name).build(),
-                GetConfigResponse::getConfig);
+    @Command(
+            aliases = "show",
+            description = "Shows one document. Of a text document it prints the exact text; -o wide shows its metadata too.")
+    int get(
+            @Parameters(paramLabel = "NAME", defaultValue = "mesh", description = NAME) String name,
+            @Option(
+                            names = "--key",
+                            paramLabel = "PATH",
+                            description = "Print only the raw value at this path, such as server.port or hosts[0].")
+                    @Nullable
+                    String key,
+            @Option(names = "--revision", paramLabel = "REVISION", description = "Show an earlier version.") @Nullable
+                    Long revision) {
+        try (Session session = mesh.session()) {
+            Message response = revision == null
+                    ? session.call(
+                            ConfigServiceGrpc.getGetConfigMethod(),
+                            GetConfigRequest.newBuilder().setName(name).build())
+                    : new Documents(mesh, session).version(name, revision);
+            ConfigDocument config = response instanceof GetConfigResponse current
+                    ? current.getConfig()
+                    : ((GetConfigVersionResponse) response).getConfig();
+            if (key == null) {
+                mesh.print(response, () -> show(config));
+            } else {
+                Value value = Value.newBuilder().setStringValue(value(config, key)).build();
+                mesh.print(value, () -> mesh.streams().out().println(value.getStringValue()));
+            }
+        }
+        return 0;
+    }
+
+    private static String value(ConfigDocument config, String key) {
+        return ConfigValues.of(config)
+                .get(key)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "config " + config.getName() + " has no key " + key,
+                        "See its keys with: omnirelay mesh config get " + config.getName()));
+    }
+
+    private void show(ConfigDocument config) {
+        Streams streams = mesh.streams();
+        if (!config.hasText() || streams.rows() != Streams.Rows.FITTING) {
+            mesh.details(config);
+        } else if (streams.outTerminal()) {
+            ConfigContent.withoutMark(config.getText().getContent()).lines().forEach(streams.out()::println);
+        } else {
+            streams.out().print(config.getText().getContent());
+        }
+    }
+
+    @Command(description = "Lists the last 20 versions of a document, newest first.")
+    int history(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+        return mesh.view(
+                ConfigServiceGrpc.getListConfigHistoryMethod(),
+                ListConfigHistoryRequest.newBuilder().setName(name).build(),
+                response -> Tables.CONFIG_VERSIONS.print(response.getVersionsList(), mesh.streams()));
     }
 
     @Command(
             description =
-                    "Applies a JSON merge patch (RFC 7396) to a document; creates the document if it does not exist.")
+                    "Applies a JSON merge patch (RFC 7396) to a structured document; creates the document if it does not exist.")
     int patch(
             @Parameters(paramLabel = "NAME", defaultValue = "mesh", description = NAME) String name,
             @Option(names = "--patch", paramLabel = "JSON", description = "The patch as text; null removes a field.")
                     @Nullable
                     String patch,
             @Option(
-                            names = "--file",
+                            names = {"-f", "--file"},
                             paramLabel = "FILE",
                             description = "Read the patch from a YAML or JSON file; - for standard input.")
                     @Nullable
                     String file,
-            @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label to set. Repeatable.") @Nullable
-                    Map<String, String> labels,
-            @Option(names = "--remove-label", paramLabel = "KEY", description = "A label to remove. Repeatable.")
-                    @Nullable
-                    List<String> removed,
+            @Mixin LabelFlags labels,
             @Mixin MutationFlags flags) {
-        boolean labelled = labels != null || removed != null;
+        boolean labelled = labels.set != null || labels.removed != null;
         Struct change;
         if (patch != null && file == null) {
-            change = StructReader.parse("--patch", patch);
+            change = patch("--patch", patch);
         } else if (patch == null && file != null) {
-            change = StructReader.parse(file, YamlText.read(file, mesh.streams().in()));
+            change = patch(file, YamlText.read(file, mesh.streams().in()));
         } else if (patch == null && labelled) {
             change = Struct.getDefaultInstance();
         } else {
@@ -119,10 +180,17 @@ public final class ConfigCommand {
                 PatchConfigRequest.newBuilder()
                         .setName(name)
                         .setPatch(change)
-                        .putAllSetLabels(labels == null ? Map.of() : labels)
-                        .addAllRemoveLabels(removed == null ? List.of() : removed)
+                        .putAllSetLabels(labels.set())
+                        .addAllRemoveLabels(labels.removed())
                         .build(),
                 flags);
+    }
+
+    private Struct patch(String source, String text) {
+        return StructReader.parse(
+                source,
+                text,
+                key -> mesh.streams().note(source + ": " + key + " has no value, so the patch removes it; write \"\" for an empty string"));
     }
 
     @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
@@ -137,7 +205,7 @@ public final class ConfigCommand {
                 "1:A server would not start: there are violations."
             })
     int validate(
-            @Option(names = "--config", paramLabel = "FILE", description = "The server's YAML file.") @Nullable
+            @Option(names = {"-f", "--config"}, paramLabel = "FILE", description = "The server's YAML file.") @Nullable
                     String config,
             @Option(
                             names = "--set",

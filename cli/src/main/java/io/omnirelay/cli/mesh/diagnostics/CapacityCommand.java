@@ -1,5 +1,11 @@
 package io.omnirelay.cli.mesh.diagnostics;
 
+import io.meshkit.v1.GetCapacityResponse;
+import io.omnirelay.cli.doctor.Quantity;
+import io.omnirelay.cli.output.Table;
+import java.util.ArrayList;
+import java.util.List;
+
 import io.meshkit.v1.GetCapacityRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -13,15 +19,53 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent is set by picocli.
 @IgnoredOptions("--consistency")
 public final class CapacityCommand implements Callable<Integer> {
+    /** @param limit 0: there is none */
+    private record Row(String resource, long used, long limit, boolean isBytes) {
+        String text(long amount) {
+            return isBytes ? Quantity.bytes(amount).replace(" bytes", "B").replace(" ", "") : Long.toString(amount);
+        }
+    }
+
+    private static final Table<Row> CAPACITY = Table.<Row>builder()
+            .name("RESOURCE", Row::resource)
+            .number("USED", row -> row.text(row.used()))
+            .number("LIMIT", row -> row.limit() == 0 ? "" : row.text(row.limit()))
+            .number("USE%", row -> row.limit() == 0 ? "" : row.used() * 100 / row.limit() + "%")
+            .build();
 
     @ParentCommand
     MeshCommand mesh;
 
     @Override
     public Integer call() {
-        return mesh.show(
+        return mesh.view(
                 QuorumServiceGrpc.getGetCapacityMethod(),
                 GetCapacityRequest.getDefaultInstance(),
-                response -> response);
+                this::show);
+    }
+
+    private void show(GetCapacityResponse capacity) {
+        List<Row> rows = new ArrayList<>();
+        capacity.getRecordsList().forEach(kind -> rows.add(count("records/" + kind.getKind(), kind.getRecords(), kind.getRecordsMax())));
+        capacity.getNamespacesList().forEach(each -> rows.add(count("shards/" + each.getNamespace(), each.getShards(), each.getShardsMax())));
+        var journal = capacity.getJournal();
+        long revisions = journal.getOldestRevision() == 0 ? 0 : journal.getNewestRevision() - journal.getOldestRevision() + 1;
+        // A restore makes revisions jump, and their range then says nothing about the number of entries.
+        if (revisions <= journal.getBytes()) {
+            rows.add(count("journal/revisions", revisions, journal.getRevisionsMax()));
+        }
+        rows.add(new Row("journal/size", journal.getBytes(), journal.getBytesMax(), true));
+        rows.add(new Row("disk", capacity.getDataBytes(), capacity.getDataBytes() + capacity.getDiskFreeBytes(), true));
+        rows.add(count("calls", capacity.getAdmission().getCalls(), capacity.getAdmission().getCallsMax()));
+        rows.add(count("watches", capacity.getWatches(), capacity.getWatchesMax()));
+        CAPACITY.print(rows, mesh.streams());
+        mesh.streams().flush();
+        mesh.streams()
+                .note("measured on " + capacity.getNode() + " at revision " + capacity.getRevision()
+                        + (capacity.getMoreNamespaces() ? "; more namespaces exist" : "") + "; -o yaml shows all limits");
+    }
+
+    private static Row count(String resource, long used, long limit) {
+        return new Row(resource, used, limit, false);
     }
 }

@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 /** A peer's fields as options. Fields that are not given stay unchanged. */
 final class PeerFields {
     @Option(
-            names = "--file",
+            names = {"-f", "--file"},
             paramLabel = "FILE",
             description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable

@@ -329,7 +329,7 @@ public final class PeersCommand {
                 id);
     }
 
-    @Command(description = "Removes a peer from the registry.")
+    @Command(aliases = "delete", description = "Removes a peer from the registry.")
     int deregister(@Parameters(paramLabel = "ID", description = ID) String id, @Mixin MutationFlags flags) {
         return mesh.mutate(
                 PeerServiceGrpc.getDeregisterPeerMethod(),

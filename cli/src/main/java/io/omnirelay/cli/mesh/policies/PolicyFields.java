@@ -12,7 +12,7 @@ import picocli.CommandLine.Option;
 /** A policy's fields as options. */
 final class PolicyFields {
     @Option(
-            names = "--file",
+            names = {"-f", "--file"},
             paramLabel = "FILE",
             description = "Read the fields from a YAML or JSON file; - for standard input.")
     @Nullable

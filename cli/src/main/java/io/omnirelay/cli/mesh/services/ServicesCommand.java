@@ -1,5 +1,15 @@
 package io.omnirelay.cli.mesh.services;
 
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.GetServiceStatusRequest;
+import io.meshkit.v1.ServiceStatus;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+
 import io.meshkit.v1.DeleteServiceRequest;
 import io.meshkit.v1.DiscoveryServiceGrpc;
 import io.meshkit.v1.GetServiceRequest;
@@ -102,7 +112,9 @@ public final class ServicesCommand {
         return 0;
     }
 
-    @Command(description = "Lists service records in order of name.")
+    @Command(
+            description = "Lists the services in order of name, including peer roles that have no service record.",
+            footer = {"", "For scripts, -o json, yaml and name list only the records; services status has all services."})
     int list(
             @Mixin ListFlags flags,
             @Option(
@@ -114,16 +126,45 @@ public final class ServicesCommand {
             @Option(names = "--search", paramLabel = "TEXT", description = "Filter by a substring of the name.")
                     @Nullable
                     String search) {
-        return mesh.list(
-                DiscoveryServiceGrpc.getListServicesMethod(),
-                ListServicesRequest.newBuilder()
-                        .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
-                        .setLabelSelector(Texts.of(selector))
-                        .setSearch(Texts.of(search))
-                        .build(),
-                Service.class,
-                ServiceTexts.SERVICES,
-                flags);
+        var method = DiscoveryServiceGrpc.getListServicesMethod();
+        ListServicesRequest request = ListServicesRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setSize(flags.pageSize()))
+                .setLabelSelector(Texts.of(selector))
+                .setSearch(Texts.of(search))
+                .build();
+        // A role has no labels.
+        if (selector != null || mesh.global().format() != Format.TABLE || mesh.global().rows() == Streams.Rows.NAMES) {
+            return mesh.list(method, request, Service.class, ServiceTexts.SERVICES, flags);
+        }
+        try (Session session = mesh.session()) {
+            Map<String, Service> services = new TreeMap<>();
+            session.client()
+                    .pages(method, session.reading(request), session.settings())
+                    .records(Service.class)
+                    .limit(flags.limit)
+                    .forEach(service -> services.put(service.getName(), service));
+            String part = request.getSearch().toLowerCase(Locale.ROOT);
+            roles(session).stream()
+                    .filter(role -> role.toLowerCase(Locale.ROOT).contains(part))
+                    .forEach(role -> services.putIfAbsent(role, Service.newBuilder().setName(role).setRole(role).build()));
+            ServiceTexts.SERVICES.print(services.values().stream().limit(flags.limit).toList(), mesh.streams());
+        }
+        return 0;
+    }
+
+    /** The peer roles that are services without a record; none if the caller may not ask for them. */
+    private List<String> roles(Session session) {
+        try {
+            return session.call(DiscoveryServiceGrpc.getGetServiceStatusMethod(), GetServiceStatusRequest.getDefaultInstance())
+                    .getServicesList()
+                    .stream()
+                    .filter(status -> !status.getHasRecord())
+                    .map(ServiceStatus::getName)
+                    .toList();
+        } catch (RegistryException e) {
+            mesh.streams().note("services that exist only as peer roles are not shown: " + e.detail().getMessage());
+            return List.of();
+        }
     }
 
     @Command(description = "Shows the record of a service.")

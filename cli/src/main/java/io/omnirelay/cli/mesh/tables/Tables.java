@@ -1,5 +1,8 @@
 package io.omnirelay.cli.mesh.tables;
 
+import io.meshkit.v1.ConfigVersion;
+import io.omnirelay.cli.file.ConfigContent;
+
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ConfigDocument;
@@ -96,6 +99,16 @@ public final class Tables {
             .text("UPDATED", c -> Names.of(c.getMeta().getUpdatedAt()))
             .text("BY", c -> c.getMeta().getUpdatedBy())
             .text("TICKET", c -> c.getMeta().getChangeTicket())
+            .text("FORMAT", ConfigContent::formatName)
+            .build();
+
+    public static final Table<ConfigVersion> CONFIG_VERSIONS = Table.<ConfigVersion>builder()
+            .number("REVISION", ConfigVersion::getRevision)
+            .number("VERSION", v -> v.getDeleted() ? "deleted" : Long.toString(v.getVersion()))
+            .text("UPDATED", v -> Names.of(v.getUpdatedAt()))
+            .text("BY", ConfigVersion::getUpdatedBy)
+            .text("TICKET", ConfigVersion::getChangeTicket)
+            .prose("REASON", ConfigVersion::getReason)
             .build();
 
     public static final Table<Leadership> LEADERSHIPS = Table.<Leadership>builder()

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.imports;
 
+import io.omnirelay.cli.file.Records;
+
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.omnirelay.cli.file.MeshFile;
@@ -58,7 +60,7 @@ public final class ImportRun {
         this.onResult = onResult;
     }
 
-    public void run(MeshFile file) {
+    public void run(Records file) {
         file.forEach(this::take);
         awaitBelow(1);
         rest();

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.imports;
 
+import io.meshkit.v1.ConfigFormat;
+
 import com.google.protobuf.Message;
 import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
@@ -31,11 +33,7 @@ final class Normal {
             case Cluster cluster -> cluster(cluster, (Cluster) held);
             case Peer peer -> peer(peer, (Peer) held);
             case Shard shard -> shard(shard, (Shard) held, balanced.contains(shard.getNamespace()));
-            // An import replaces the whole document, and a null member means that it is absent.
-            case ConfigDocument config ->
-                config.toBuilder()
-                        .setDocument(withoutNulls(config.getDocument()))
-                        .build();
+            case ConfigDocument config -> config(config);
             default -> record;
         };
     }
@@ -57,15 +55,22 @@ final class Normal {
                         .setPeer(RecordVerbs.description(peer))
                         .setUpdateMask(Masks.ofDifference(peer, held))
                         .build();
-            case ConfigDocument config -> change(config, (ConfigDocument) held);
+            case ConfigDocument config -> configChange(config, (ConfigDocument) held);
             default -> RecordVerbs.creation(wanted);
         };
     }
 
-    private static Message change(ConfigDocument wanted, ConfigDocument held) {
+    /** A patch where that can give the result, because quorums below feature level 3 have no other RPC for it. */
+    static Message configChange(ConfigDocument wanted, ConfigDocument held) {
         List<String> gone = held.getMeta().getLabelsMap().keySet().stream()
                 .filter(key -> !wanted.getMeta().containsLabels(key))
                 .toList();
+        if (wanted.hasText() || held.hasText() || hasNulls(wanted.getDocument())) {
+            return RecordVerbs.put(wanted)
+                    .putAllSetLabels(wanted.getMeta().getLabelsMap())
+                    .addAllRemoveLabels(gone)
+                    .build();
+        }
         return PatchConfigRequest.newBuilder()
                 .setName(wanted.getName())
                 .setPatch(patch(held.getDocument(), wanted.getDocument()))
@@ -143,19 +148,18 @@ final class Normal {
         return builder.build();
     }
 
-    private static Struct withoutNulls(Struct struct) {
-        Struct.Builder result = Struct.newBuilder();
-        struct.getFieldsMap().forEach((name, value) -> {
-            if (!value.hasNullValue()) {
-                result.putFields(
-                        name,
-                        value.hasStructValue()
-                                ? Value.newBuilder()
-                                        .setStructValue(withoutNulls(value.getStructValue()))
-                                        .build()
-                                : value);
-            }
-        });
-        return result.build();
+    private static ConfigDocument config(ConfigDocument config) {
+        ConfigDocument.Builder builder = config.toBuilder();
+        if (!config.hasText()) {
+            builder.setDocument(config.getDocument());
+        } else if (config.getText().getFormat() == ConfigFormat.CONFIG_FORMAT_UNSPECIFIED) {
+            builder.getTextBuilder().setFormat(ConfigFormat.CONFIG_FORMAT_TEXT);
+        }
+        return builder.build();
+    }
+
+    private static boolean hasNulls(Struct struct) {
+        return struct.getFieldsMap().values().stream()
+                .anyMatch(value -> value.hasNullValue() || hasNulls(value.getStructValue()));
     }
 }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.imports;
 
+import io.meshkit.v1.PutConfigRequest;
+
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -135,12 +137,7 @@ public final class RecordVerbs {
                         : request.build();
             }
             case Shard shard -> UpsertShardRequest.newBuilder().setShard(shard).build();
-            case ConfigDocument config ->
-                PatchConfigRequest.newBuilder()
-                        .setName(config.getName())
-                        .setPatch(config.getDocument())
-                        .putAllSetLabels(config.getMeta().getLabelsMap())
-                        .build();
+            case ConfigDocument config -> Normal.configChange(config, ConfigDocument.getDefaultInstance());
             case NamespaceQuota quota ->
                 PutQuotaRequest.newBuilder().setNamespaceQuota(quota).build();
             case RebalancePolicy policy ->
@@ -158,6 +155,16 @@ public final class RecordVerbs {
                 PutActionPolicyRequest.newBuilder().setActionPolicy(policy).build();
             default -> throw unknown(record);
         };
+    }
+
+    /** The request that writes the document's content, without its labels. */
+    public static PutConfigRequest.Builder put(ConfigDocument config) {
+        PutConfigRequest.Builder request = PutConfigRequest.newBuilder().setName(config.getName());
+        if (config.hasText()) {
+            request.setText(config.getText());
+        }
+        // A file that gives both is refused by the registry.
+        return config.hasDocument() || !config.hasText() ? request.setDocument(config.getDocument()) : request;
     }
 
     /** The peer without the fields that have RPCs of their own. */

@@ -110,7 +110,7 @@ public final class Startup {
         return streams.errTerminal() && text.length() > PROGRESS_WIDTH ? text.substring(0, PROGRESS_WIDTH) : text;
     }
 
-    private static String states(Outcome outcome, QuorumView view) {
+    private String states(Outcome outcome, QuorumView view) {
         return outcome.fates().stream()
                 .filter(fate -> fate.state() != State.REMOVED)
                 .map(fate -> fate.node() + " "
@@ -120,7 +120,7 @@ public final class Startup {
                                 view.find(fate.node())
                                         .map(Seen::role)
                                         .filter(role -> !role.isEmpty())
-                                        .orElse("starting");
+                                        .orElse(started().contains(fate.node()) ? "starting" : "running");
                             case ENDED, NOT_BEGUN, PORTS_TAKEN, REMOVED -> "failed";
                         })
                 .collect(Collectors.joining(", "));

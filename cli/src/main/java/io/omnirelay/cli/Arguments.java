@@ -1,0 +1,59 @@
+package io.omnirelay.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** Rewrites the habits of kubectl's users into the arguments that the commands declare. */
+final class Arguments {
+    private static final Set<String> GLOBAL_FLAGS = Set.of("--json", "--no-headers", "-v", "--verbose");
+    private static final Set<String> GLOBAL_WITH_VALUE =
+            Set.of("--context", "--output", "-o", "--timeout", "--consistency", "--node", "--transport");
+    private static final Pattern FORMAT = Pattern.compile("(?s)json|yaml|jsonpath=.*");
+
+    private Arguments() {}
+
+    static List<String> normalized(List<String> given) {
+        return withGlobalsAfterCommand(given.contains("export") ? withFormats(given) : given);
+    }
+
+    /** The exports take a file after {@code -o}, but nobody means a file named {@code yaml}. */
+    private static List<String> withFormats(List<String> given) {
+        List<String> arguments = new ArrayList<>(given);
+        for (int i = 0; i < arguments.size(); i++) {
+            String argument = arguments.get(i);
+            String attached = argument.replaceFirst("^-o=?", "");
+            if (argument.equals("-o") && i + 1 < arguments.size() && FORMAT.matcher(arguments.get(i + 1)).matches()) {
+                arguments.set(i, "--output");
+            } else if (argument.startsWith("-o") && FORMAT.matcher(attached).matches()) {
+                arguments.set(i, "--output=" + attached);
+            }
+        }
+        return arguments;
+    }
+
+    /** Moves global options from before the first word to the command's own options. */
+    private static List<String> withGlobalsAfterCommand(List<String> given) {
+        List<String> globals = new ArrayList<>();
+        int at = 0;
+        while (at < given.size()) {
+            String[] parts = given.get(at).replaceFirst("^-o(?=[a-z])", "-o=").split("=", 2);
+            String name = parts[0].equals("-o") ? "--output" : parts[0];
+            if (GLOBAL_FLAGS.contains(name)) {
+                globals.add(given.get(at++));
+            } else if (GLOBAL_WITH_VALUE.contains(name) && (parts.length == 2 || at + 1 < given.size())) {
+                globals.add(name + "=" + (parts.length == 2 ? parts[1] : given.get(at + 1)));
+                at += parts.length == 2 ? 1 : 2;
+            } else {
+                break;
+            }
+        }
+        List<String> arguments = new ArrayList<>(given.subList(at, given.size()));
+        int words = (int) arguments.stream().takeWhile(word -> !word.startsWith("-")).count();
+        if (words > 0) {
+            arguments.addAll(words, globals);
+        }
+        return arguments;
+    }
+}

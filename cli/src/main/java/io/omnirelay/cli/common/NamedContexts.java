@@ -1,0 +1,63 @@
+package io.omnirelay.cli.common;
+
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.pki.SecretFiles;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** The names that a user has given to client.yaml files: one file per name in the directory, with the path in it. */
+public record NamedContexts(Path directory) {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
+
+    public static NamedContexts of(Streams streams) {
+        return new NamedContexts(StateDirectory.of(streams.environment()).path().resolve("contexts"));
+    }
+
+    public static boolean isName(String text) {
+        return NAME.matcher(text).matches();
+    }
+
+    /** The client.yaml of the context, which may no longer exist. */
+    public Optional<Path> find(String name) {
+        try {
+            return isName(name) && Files.isRegularFile(directory.resolve(name))
+                    ? Optional.of(Path.of(Files.readString(directory.resolve(name)).strip()))
+                    : Optional.empty();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public SortedMap<String, Path> all() {
+        SortedMap<String, Path> all = new TreeMap<>();
+        String[] names = directory.toFile().list();
+        for (String name : names == null ? new String[0] : names) {
+            find(name).ifPresent(file -> all.put(name, file));
+        }
+        return all;
+    }
+
+    /** The first name of the file, if it has one. */
+    public Optional<String> nameOf(Path clientYaml) {
+        return all().entrySet().stream()
+                .filter(context -> context.getValue().equals(clientYaml))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    public void put(String name, Path clientYaml) throws IOException {
+        SecretFiles.createDirectories(directory);
+        SecretFiles.write(directory.resolve(name), clientYaml + "\n");
+    }
+
+    public void remove(String name) throws IOException {
+        Files.delete(directory.resolve(name));
+    }
+}

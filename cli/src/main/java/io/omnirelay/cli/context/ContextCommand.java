@@ -1,0 +1,137 @@
+package io.omnirelay.cli.context;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.GlobalOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.NamedContexts;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.StateDirectory;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code omnirelay context}. */
+@Command(
+        name = "context",
+        description = "Names the quorums and credentials that you work with, and selects one.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+public final class ContextCommand {
+    private static final String NAME = "The context's name.";
+
+    private record Row(String name, Path file, boolean current) {
+        String json() {
+            return "{\"name\": %s, \"file\": %s, \"current\": %s}"
+                    .formatted(Json.quote(name), Json.quote(file.toString()), current);
+        }
+    }
+
+    private static final Table<Row> CONTEXTS = Table.<Row>builder()
+            .heavy("CURRENT", row -> row.current() ? "*" : "")
+            .name("NAME", Row::name)
+            .text("FILE", row -> row.file() + (Files.exists(row.file()) ? "" : " (missing)"))
+            .build();
+
+    @Mixin
+    GlobalOptions global = new GlobalOptions();
+
+    private final Streams streams;
+    private final NamedContexts contexts;
+
+    public ContextCommand(Streams streams) {
+        this.streams = streams;
+        this.contexts = NamedContexts.of(streams);
+    }
+
+    @Command(description = "Lists the contexts, and marks the one that commands use.")
+    int list() {
+        Path current = ContextResolver.of(null, streams).clientYaml();
+        List<Row> rows = contexts.all().entrySet().stream()
+                .map(each -> new Row(each.getKey(), each.getValue(), ContextResolver.isSame(each.getValue(), current)))
+                .toList();
+        if (global.format() != Format.TABLE) {
+            String json = rows.stream().map(Row::json).collect(Collectors.joining(", ", "{\"contexts\": [", "]}"));
+            streams.out().print(global.format() == Format.JSON ? json + "\n" : Json.yaml(json));
+            return 0;
+        }
+        CONTEXTS.print(rows, streams.with(global.rows()));
+        if (rows.stream().noneMatch(Row::current) && Files.exists(current)) {
+            streams.note("commands use " + current + ", which has no name; see omnirelay context add");
+        }
+        return 0;
+    }
+
+    @IgnoredOptions({"--output", "--json"})
+    @Command(description = "Gives a name to a client.yaml, which stays where it is.")
+    int add(
+            @Parameters(paramLabel = "NAME", description = NAME) String name,
+            @Parameters(paramLabel = "FILE|DIR", description = "The client.yaml, or its directory.") Path path,
+            @Option(names = "--replace", description = "Replace a context of the same name.") boolean replace)
+            throws IOException {
+        if (!NamedContexts.isName(name)) {
+            throw OptionValues.invalid("NAME", name, "letters, digits, dots, dashes and underscores");
+        }
+        Path file = ContextResolver.of(path.toAbsolutePath().normalize().toString(), streams).readable();
+        var unused = Session.load(file);
+        Optional<Path> other = contexts.find(name).filter(known -> !known.equals(file));
+        if (other.isPresent() && !replace) {
+            throw RegistryException.of(
+                    ErrorCode.ALREADY_EXISTS,
+                    "the context " + name + " already stands for " + other.get(),
+                    "Choose another name, or add --replace.");
+        }
+        contexts.put(name, file);
+        if (other.isPresent() && other.get().equals(ContextResolver.unnamed(streams).clientYaml())) {
+            StateDirectory.of(streams.environment()).rememberContext(file);
+        }
+        streams.out().println("context " + name + ": " + file);
+        return 0;
+    }
+
+    @IgnoredOptions({"--output", "--json"})
+    @Command(description = "Selects the context for later commands, in this terminal and in those that have not selected one.")
+    int use(@Parameters(paramLabel = "NAME", description = NAME) String name) {
+        Path file = ContextResolver.of(require(name).toString(), streams).readable();
+        StateDirectory.of(streams.environment()).rememberContext(file);
+        streams.out().println("context " + name + ": selected");
+        if (ContextResolver.of(null, streams).by() == ContextResolver.By.ENVIRONMENT) {
+            streams.note(ContextResolver.VARIABLE + " is set and takes precedence; unset it");
+        }
+        return 0;
+    }
+
+    @IgnoredOptions({"--output", "--json"})
+    @Command(aliases = "delete", description = "Removes the name; the client.yaml stays.")
+    int remove(@Parameters(paramLabel = "NAME", description = NAME) String name) throws IOException {
+        Path file = require(name);
+        contexts.remove(name);
+        if (contexts.nameOf(file).isEmpty() && file.equals(ContextResolver.unnamed(streams).clientYaml())) {
+            StateDirectory.of(streams.environment()).rememberContext(ContextResolver.byDefault(streams).clientYaml());
+        }
+        streams.out().println("context " + name + ": removed");
+        return 0;
+    }
+
+    private Path require(String name) {
+        return contexts.find(name)
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.NOT_FOUND,
+                        "there is no context " + name,
+                        "See omnirelay context list, or add it with omnirelay context add."));
+    }
+}

@@ -1,0 +1,124 @@
+package io.omnirelay.cli.context;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Endpoint;
+import io.meshkit.v1.GetQuorumStatusRequest;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.GlobalOptions;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code omnirelay version}. */
+@Command(
+        name = "version",
+        description = "Shows the version of this command and of each node.",
+        footer = {"", "It fails only if a quorum is selected and none of its nodes reports a version."})
+@IgnoredOptions("--consistency")
+public final class VersionCommand implements Callable<Integer> {
+    public static final String VERSION = "0.1.0-SNAPSHOT";
+
+    private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
+
+    /** @param featureLevel of the quorum; 0 for the client */
+    private record Row(String name, String version, int featureLevel) {
+        String json() {
+            return "{\"node\": %s, \"version\": %s, \"featureLevel\": %s}"
+                    .formatted(Json.quote(name), Json.quote(version), featureLevel);
+        }
+    }
+
+    private static final Table<Row> VERSIONS = Table.<Row>builder()
+            .name("COMPONENT", Row::name)
+            .heavy("VERSION", Row::version)
+            .text("FEATURE-LEVEL", row -> row.featureLevel() == 0 ? "" : Integer.toString(row.featureLevel()))
+            .build();
+
+    @Mixin
+    GlobalOptions global = new GlobalOptions();
+
+    @Option(names = "--client", description = "Show only the version of this command.")
+    boolean clientOnly;
+
+    private final Streams streams;
+    private final List<Row> servers = new ArrayList<>();
+
+    public VersionCommand(Streams streams) {
+        this.streams = streams;
+    }
+
+    @Override
+    public Integer call() {
+        ContextResolver meant = ContextResolver.of(global.context(), streams);
+        try {
+            if (!clientOnly && (meant.by() != ContextResolver.By.DEFAULT || Files.exists(meant.clientYaml()))) {
+                askNodes();
+            }
+        } finally {
+            print();
+        }
+        return 0;
+    }
+
+    /** All at once, so that frozen nodes cost one time limit together. */
+    private void askNodes() {
+        try (Session session = Session.ofOneRegion(global, streams, TIMEOUT_DEFAULT)) {
+            List<String> nodes = global.node() == null
+                    ? session.client().endpoints().stream().map(Endpoint::node).toList()
+                    : List.of(global.node());
+            Map<String, CompletableFuture<GetQuorumStatusResponse>> answers = new LinkedHashMap<>();
+            nodes.forEach(node -> answers.put(
+                    node,
+                    session.client()
+                            .callAsync(
+                                    QuorumServiceGrpc.getGetQuorumStatusMethod(),
+                                    GetQuorumStatusRequest.getDefaultInstance(),
+                                    session.settings().withNode(node))));
+            Map<String, RegistryException> failures = new LinkedHashMap<>();
+            answers.forEach((node, answer) -> {
+                try {
+                    servers.add(new Row(node, answer.join().getVersion(), Math.max(1, answer.join().getFeatureLevel())));
+                } catch (CompletionException e) {
+                    failures.put(node, e.getCause() instanceof RegistryException known ? known : RegistryException.of(ErrorCode.INTERNAL, e.toString(), "", e));
+                }
+            });
+            if (servers.isEmpty()) {
+                throw failures.values().iterator().next();
+            }
+            failures.forEach((node, why) -> streams.note(node + " did not report its version: " + why.detail().getMessage()));
+        }
+    }
+
+    private void print() {
+        if (global.format() == Format.TABLE) {
+            VERSIONS.print(
+                    Stream.concat(Stream.of(new Row("client", VERSION, 0)), servers.stream()).toList(),
+                    streams.with(global.rows()));
+        } else {
+            String json = "{\"client\": {\"version\": " + Json.quote(VERSION) + "}, \"servers\": ["
+                    + servers.stream().map(Row::json).collect(Collectors.joining(", ")) + "]}";
+            streams.out().print(global.format() == Format.JSON ? json + "\n" : Json.yaml(json));
+        }
+        streams.flush();
+    }
+}

@@ -1,0 +1,194 @@
+package io.omnirelay.cli.file;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads Consul's services as peers: a JSON file with service definitions, or the response of the agent, catalog or health
+ * API. Consul ignores the case of field names in all of them.
+ */
+final class ConsulServices {
+    /** A file of kind Mesh is recognized by its beginning, so that a large one is not read into memory. */
+    private static final int HEAD_CHARS = 4096;
+
+    private static final Pattern OF_MESH = Pattern.compile("apiVersion|\"kind\"\\s*:\\s*\"Mesh\"");
+    private static final Pattern HCL = Pattern.compile("(?m)^\\s*services?\\s*(=\\s*\\[?\\s*)?\\{");
+
+    private final List<Peer> peers = new ArrayList<>();
+    private final List<String> problems = new ArrayList<>();
+    private final Set<String> notes = new LinkedHashSet<>();
+
+    private ConsulServices() {}
+
+    /** Empty if the file is not Consul's. */
+    static Optional<List<Peer>> read(TextFile file, Consumer<String> notes) {
+        ConsulServices services = new ConsulServices();
+        try (Reader head = file.reader();
+                Reader whole = file.reader()) {
+            char[] chars = new char[HEAD_CHARS];
+            String begin = new String(chars, 0, Math.max(0, head.read(chars))).stripLeading();
+            if (OF_MESH.matcher(begin).find()) {
+                return Optional.empty();
+            }
+            if (HCL.matcher(begin).find()) {
+                throw invalid(
+                        file.name() + " is in HCL, and only Consul's JSON can be imported",
+                        "Import what the agent has loaded: curl localhost:8500/v1/agent/services | omnirelay mesh import -");
+            }
+            boolean isJson = begin.startsWith("{") || begin.startsWith("[");
+            if (!isJson || !services.add(JsonParser.parseReader(whole))) {
+                return Optional.empty();
+            }
+        } catch (JsonParseException e) {
+            // The reader of mesh files reports the place of the error.
+            return Optional.empty();
+        } catch (IOException e) {
+            throw TextFile.unreadable(file.name(), e);
+        } catch (IllegalStateException | UnsupportedOperationException e) {
+            throw invalid(file.name() + " has a Consul service with a field of the wrong type", "Check it with consul validate.");
+        }
+        if (!services.problems.isEmpty()) {
+            throw invalid(
+                    file.name() + ": " + String.join("\n  ", services.problems), "Nothing was sent. Correct the file.");
+        }
+        notes.accept(file.name() + " has Consul services, which become peers without leases");
+        services.notes.forEach(notes);
+        return Optional.of(services.peers);
+    }
+
+    private static RegistryException invalid(String message, String hint) {
+        return RegistryException.of(ErrorCode.INVALID_REQUEST, message, hint);
+    }
+
+    /** Returns whether the tree has one of Consul's forms. */
+    private boolean add(JsonElement root) {
+        if (root instanceof JsonArray entries) {
+            return !entries.isEmpty() && entries.asList().stream().allMatch(this::addOfCatalog);
+        }
+        JsonObject object = root.getAsJsonObject();
+        List<JsonElement> services = new ArrayList<>();
+        for (String name : List.of("service", "services")) {
+            JsonElement given = field(object, name);
+            if (given != null && !given.isJsonPrimitive()) {
+                services.addAll(given instanceof JsonArray several ? several.asList() : List.of(given));
+            }
+        }
+        if (services.isEmpty()) {
+            // The agent's response has its services by id, and a request to register one has only that.
+            boolean isOne = field(object, "name") != null && field(object, "port") != null;
+            services.addAll(isOne ? List.of(object) : object.asMap().values());
+            if (!isOne && !services.stream().allMatch(each -> each instanceof JsonObject one && one.has("Service"))) {
+                return false;
+            }
+        }
+        if (services.isEmpty() || object.has("apiVersion")) {
+            return false;
+        }
+        services.forEach(service -> add(service.getAsJsonObject(), "", new JsonObject()));
+        return true;
+    }
+
+    private boolean addOfCatalog(JsonElement element) {
+        if (!(element instanceof JsonObject entry)) {
+            return false;
+        }
+        if (entry.get("Service") instanceof JsonObject service && entry.get("Node") instanceof JsonObject node) {
+            add(service, "", node);
+            return true;
+        }
+        if (entry.has("ServiceName")) {
+            add(entry, "service", entry);
+        }
+        return entry.has("ServiceName");
+    }
+
+    /** @param prefix of the service's field names */
+    private void add(JsonObject service, String prefix, JsonObject node) {
+        String name = or(text(service, prefix + "name"), text(service, "service"));
+        String id = or(text(service, prefix + "id"), name);
+        if (name.isEmpty()) {
+            problems.add("service " + (peers.size() + 1) + " has no name");
+            return;
+        }
+        if (!text(service, prefix + "kind").isEmpty()) {
+            notes.add(id + " is one of Consul's own proxies or gateways, and is not imported");
+            return;
+        }
+        // An id is unique only on its node.
+        String nodeName = text(node, "node");
+        Peer.Builder peer = Peer.newBuilder()
+                .setId(RecordNames.of(nodeName.isEmpty() ? id : nodeName + "." + id))
+                .setRole(name)
+                .setRegion(text(node, "datacenter"));
+        endpoint(peer, or(text(service, prefix + "address"), text(node, "address")), text(service, prefix + "port"));
+        if (field(service, prefix + "tags") instanceof JsonArray tags) {
+            tags.forEach(tag -> label(peer, tag.getAsString()));
+        }
+        if (field(service, prefix + "meta") instanceof JsonObject meta) {
+            meta.asMap().forEach((key, value) -> peer.getMetaBuilder().putLabels(key, value.getAsString()));
+        }
+        if (field(service, "check") != null || field(service, "checks") != null) {
+            notes.add("health checks are not imported; omnirelay mesh agent runs such checks");
+        }
+        if (peers.stream().anyMatch(other -> other.getId().equals(peer.getId()))) {
+            problems.add("two services have the id " + peer.getId());
+        }
+        peers.add(peer.build());
+    }
+
+    private void endpoint(Peer.Builder peer, String host, String port) {
+        if (port.isEmpty() || port.equals("0")) {
+            return;
+        }
+        if (host.isEmpty()) {
+            problems.add(peer.getId() + " has no address, so Consul uses its node's, which the file does not name; add it,"
+                    + " or import the response of /v1/catalog/service/" + peer.getRole());
+            return;
+        }
+        String address = (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
+        peer.addEndpoints(PeerEndpoint.newBuilder().setTransport("tcp").setAddress(address));
+    }
+
+    /** Tags are free text, so all are kept as capabilities. Those of the form key=value also become labels. */
+    private static void label(Peer.Builder peer, String tag) {
+        peer.addCapabilities(tag);
+        if (tag.matches("[A-Za-z0-9][\\w.-]*=[\\w.-]*")) {
+            peer.getMetaBuilder().putLabels(tag.substring(0, tag.indexOf('=')), tag.substring(tag.indexOf('=') + 1));
+        }
+    }
+
+    private static String or(String first, String second) {
+        return first.isEmpty() ? second : first;
+    }
+
+    private static String text(JsonObject object, String name) {
+        JsonElement value = field(object, name);
+        return value == null ? "" : value.getAsString();
+    }
+
+    private static @Nullable JsonElement field(JsonObject object, String name) {
+        return object.entrySet().stream()
+                .filter(member -> member.getKey().equalsIgnoreCase(name) && !member.getValue().isJsonNull())
+                .map(Map.Entry::getValue)
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,192 @@
+package io.omnirelay.cli.file;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ConfigDocument;
+import io.omnirelay.cli.output.Names;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The keys that {@code consul kv export} or {@code etcdctl get --prefix -w json} has written, as config documents. */
+public final class KeyValueExport {
+    private static final int NAME_MAX = 128;
+    private static final int PROBLEMS_SHOWN_MAX = 20;
+
+    private final String file;
+    private final String prefix;
+    private final Consumer<String> notes;
+    private final SortedMap<String, String> values = new TreeMap<>();
+    private final List<String> problems = new ArrayList<>();
+
+    /**
+     * @param prefix only keys that begin with it are taken, and it is removed from them
+     * @param notes  is notified of keys that are left out or stored in another format
+     */
+    public KeyValueExport(String file, String prefix, Consumer<String> notes) {
+        this.file = file;
+        this.prefix = prefix.replaceFirst("^/+", "");
+        this.notes = notes;
+    }
+
+    /** @param source consul-kv or etcd */
+    public KeyValueExport read(String source, InputStream standardInput) {
+        String text = YamlText.read(file, standardInput);
+        boolean isEtcd = source.equals("etcd");
+        try {
+            JsonElement root = JsonParser.parseString(text);
+            if (isEtcd) {
+                etcd(root.getAsJsonObject());
+            } else {
+                root.getAsJsonArray().forEach(entry -> consul(entry.getAsJsonObject()));
+            }
+        } catch (JsonParseException | IllegalStateException | IllegalArgumentException | UnsupportedOperationException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    file + " is not a complete export of " + source,
+                    "Create it with: " + (isEtcd ? "etcdctl get --prefix PREFIX -w json" : "consul kv export PREFIX"),
+                    e);
+        }
+        return this;
+    }
+
+    private void consul(JsonObject entry) {
+        // The HTTP API capitalizes the same fields.
+        add(required(entry, entry.has("Key") ? "Key" : "key").getAsString(), entry.get(entry.has("Key") ? "Value" : "value"));
+    }
+
+    private void etcd(JsonObject response) {
+        required(response, "header");
+        if (response.has("more") && response.get("more").getAsBoolean()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, file + " has only some of the keys", "Export them again without --limit.");
+        }
+        JsonElement entries = response.has("kvs") ? response.get("kvs") : new JsonArray();
+        for (JsonElement element : entries.getAsJsonArray()) {
+            JsonObject entry = element.getAsJsonObject();
+            String key = new String(bytes(required(entry, "key")), StandardCharsets.UTF_8);
+            if (entry.has("lease")) {
+                notes.accept(key + " belongs to a lease, and is not imported");
+            } else {
+                add(key, entry.get("value"));
+            }
+        }
+    }
+
+    private static JsonElement required(JsonObject object, String name) {
+        JsonElement value = object.get(name);
+        if (value == null) {
+            throw new JsonParseException(name + " is missing");
+        }
+        return value;
+    }
+
+    private static byte[] bytes(@Nullable JsonElement base64) {
+        return base64 == null || base64.isJsonNull() ? new byte[0] : Base64.getDecoder().decode(base64.getAsString());
+    }
+
+    private void add(String fullKey, @Nullable JsonElement base64) {
+        String key = fullKey.replaceFirst("^/+", "");
+        byte[] value = bytes(base64);
+        boolean isFolder = key.endsWith("/") && value.length == 0;
+        if (isFolder || !key.startsWith(prefix)) {
+            return;
+        }
+        try {
+            String text = ConfigContent.decode(fullKey, value, StandardCharsets.UTF_8);
+            if (values.put(key.substring(prefix.length()).replaceFirst("^/+", ""), text) != null) {
+                problems.add(fullKey + " differs from another key only by its slashes");
+            }
+        } catch (RegistryException e) {
+            problems.add(fullKey + " has a value that is not UTF-8 text");
+        }
+    }
+
+    /** One text document for each key. */
+    public List<ConfigDocument> documents(boolean skipInvalid) {
+        Map<String, String> keysByName = new HashMap<>();
+        List<ConfigDocument> documents = new ArrayList<>();
+        values.forEach((key, value) -> {
+            String name = RecordNames.of(key);
+            String other = keysByName.putIfAbsent(name, key);
+            if (name.isEmpty() || name.length() > NAME_MAX) {
+                problems.add(prefix + key + " does not give a name of 1 to " + NAME_MAX + " characters");
+            } else if (other != null) {
+                problems.add(key + " and " + other + " would both be named " + name);
+            } else {
+                documents.add(document(name, value));
+            }
+        });
+        report(skipInvalid);
+        return documents;
+    }
+
+    private ConfigDocument document(String name, String value) {
+        try {
+            return ConfigContent.parse(name, Names.of(ConfigContent.formatOf("." + name)), name, value);
+        } catch (RegistryException e) {
+            notes.accept(e.detail().getMessage() + "; it is imported as plain text");
+            return ConfigContent.parse(name, "text", name, value);
+        }
+    }
+
+    /** One structured document in which each folder is an object, and each value a string. */
+    public ConfigDocument document(String name, boolean skipInvalid) {
+        Struct tree = tree(values, "");
+        report(skipInvalid);
+        return ConfigDocument.newBuilder().setName(name).setDocument(tree).build();
+    }
+
+    private Struct tree(Map<String, String> below, String path) {
+        Struct.Builder tree = Struct.newBuilder();
+        Map<String, Map<String, String>> folders = new TreeMap<>();
+        below.forEach((key, value) -> {
+            String[] parts = key.split("/", 2);
+            if (parts.length == 1) {
+                tree.putFields(key, Value.newBuilder().setStringValue(value).build());
+            } else {
+                folders.computeIfAbsent(parts[0], any -> new TreeMap<>()).put(parts[1], value);
+            }
+        });
+        folders.forEach((name, members) -> {
+            if (tree.containsFields(name)) {
+                problems.add(path + name + " has a value and also keys below it");
+            }
+            tree.putFields(name, Value.newBuilder().setStructValue(tree(members, path + name + "/")).build());
+        });
+        return tree.build();
+    }
+
+    private void report(boolean skipInvalid) {
+        if (values.isEmpty() && problems.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    file + " has no keys" + (prefix.isEmpty() ? "" : " that begin with " + prefix),
+                    "Check the prefix, and the credential that made the export.");
+        }
+        if (skipInvalid) {
+            problems.forEach(problem -> notes.accept(problem + "; it is skipped"));
+        } else if (!problems.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    file + " has keys that cannot be imported (" + problems.size() + "):\n  "
+                            + String.join("\n  ", problems.subList(0, Math.min(problems.size(), PROBLEMS_SHOWN_MAX))),
+                    "Nothing was sent. Select other keys with --prefix, or leave these out with --skip-invalid.");
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package io.omnirelay.cli.file;
+
+import com.google.protobuf.Message;
+import io.meshkit.v1.Peer;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/** The records of an import, which have all been checked. */
+public interface Records extends AutoCloseable {
+    int size();
+
+    /**
+     * Hands out the records in an order in which they can be created.
+     *
+     * @param sink returns whether it wants more
+     */
+    void forEach(BiPredicate<RecordKind, Message> sink);
+
+    @Override
+    default void close() {}
+
+    /** Records of one kind that are already in memory. */
+    static Records of(RecordKind kind, List<? extends Message> records) {
+        return new Records() {
+            @Override
+            public int size() {
+                return records.size();
+            }
+
+            @Override
+            public void forEach(BiPredicate<RecordKind, Message> sink) {
+                var unused = records.stream().allMatch(record -> sink.test(kind, record));
+            }
+        };
+    }
+
+    /**
+     * Reads a file of kind Mesh, or Consul's service definitions.
+     *
+     * @param name   of the file, or "-" for standard input
+     * @param wanted the kinds of records to take from it
+     * @param notes  is notified of what the file contains but an import leaves out
+     */
+    static Records open(String name, InputStream standardInput, Set<RecordKind> wanted, Consumer<String> notes) {
+        TextFile text = TextFile.open(name, standardInput);
+        try {
+            Optional<List<Peer>> peers = ConsulServices.read(text, notes);
+            if (peers.isEmpty()) {
+                return MeshFile.open(text, wanted);
+            }
+            text.close();
+            return of(RecordKind.PEER, wanted.contains(RecordKind.PEER) ? peers.get() : List.of());
+        } catch (RuntimeException e) {
+            text.close();
+            throw e;
+        }
+    }
+}

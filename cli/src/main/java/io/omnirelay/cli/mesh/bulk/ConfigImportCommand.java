@@ -1,0 +1,77 @@
+package io.omnirelay.cli.mesh.bulk;
+
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.file.KeyValueExport;
+import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.file.Records;
+import io.omnirelay.cli.mesh.config.ConfigCommand;
+import io.omnirelay.cli.output.Streams;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh config import}. */
+@Command(
+        name = "import",
+        description = "Imports the keys of Consul or etcd as config documents.",
+        footer = {
+            "",
+            "Each key becomes a text document, with dots for the slashes in its name. For example:",
+            "  consul kv export | omnirelay mesh config import --from consul-kv -",
+            "  etcdctl get --prefix / -w json | omnirelay mesh config import --from etcd -"
+        })
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class ConfigImportCommand implements Callable<Integer> {
+    @ParentCommand
+    ConfigCommand config;
+
+    @Option(names = "--from", paramLabel = "SOURCE", required = true, description = "consul-kv or etcd.")
+    String from;
+
+    @Parameters(paramLabel = "FILE", description = "The JSON export; - for standard input.")
+    String file;
+
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "Import only the keys with this prefix, and leave it out of their names.")
+    String prefix = "";
+
+    @Option(
+            names = "--into",
+            paramLabel = "NAME",
+            description = "Import all keys into one structured document, with an object for each folder.")
+    @Nullable
+    String into;
+
+    @Option(names = "--skip-invalid", description = "Skip keys that cannot be imported, such as binary values.")
+    boolean skipInvalid;
+
+    @Mixin
+    ImportMode mode;
+
+    @Mixin
+    ImportFlags flags;
+
+    @Override
+    public Integer call() {
+        if (!from.equals("consul-kv") && !from.equals("etcd")) {
+            throw OptionValues.invalid("--from", from, "consul-kv or etcd");
+        }
+        return flags.run(config.mesh(), file, this::records, mode.onExisting(), mode.dryRun, true)
+                .exitCode();
+    }
+
+    private Records records() {
+        Streams streams = config.mesh().streams();
+        KeyValueExport export = new KeyValueExport(file, prefix, streams::note).read(from, streams.in());
+        return Records.of(
+                RecordKind.CONFIG,
+                into == null ? export.documents(skipInvalid) : List.of(export.document(into, skipInvalid)));
+    }
+}

@@ -1,0 +1,28 @@
+package io.omnirelay.cli.mesh.bulk;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.ops.imports.Importer.OnExisting;
+import picocli.CommandLine.Option;
+
+/** The options that say whether an import changes anything, and what it does with existing records. */
+final class ImportMode {
+    @Option(names = "--dry-run", description = "Show each record that would change, without changing anything.")
+    boolean dryRun;
+
+    @Option(names = "--skip-existing", description = "Skip records that exist and differ.")
+    boolean skipExisting;
+
+    @Option(
+            names = "--upsert",
+            description = "Update existing records to match the file; fields that the file omits are cleared.")
+    boolean upsert;
+
+    OnExisting onExisting() {
+        if (skipExisting && upsert) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "--skip-existing and --upsert are mutually exclusive", "");
+        }
+        return upsert ? OnExisting.UPDATE : skipExisting ? OnExisting.SKIP : OnExisting.FAIL;
+    }
+}

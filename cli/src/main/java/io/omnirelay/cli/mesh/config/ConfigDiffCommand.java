@@ -1,0 +1,111 @@
+package io.omnirelay.cli.mesh.config;
+
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.ConfigVersion;
+import io.meshkit.v1.ListConfigHistoryRequest;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.file.ConfigContent;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.UnifiedDiff;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh config diff}. */
+@Command(
+        name = "diff",
+        description = "Compares two versions of a document, or a version and a local file, as a unified diff.",
+        footer = {
+            "",
+            "Without a revision it shows the last change, and with one it compares that version with the",
+            "current one. With --file it compares the current or the given version with the file."
+        },
+        exitCodeListHeading = "%nExit codes:%n",
+        exitCodeList = {"0:There is no difference.", "1:There are differences.", "2 and more:The comparison failed."})
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class ConfigDiffCommand implements Callable<Integer> {
+    @ParentCommand
+    ConfigCommand config;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = ConfigCommand.NAME)
+    String name;
+
+    @Parameters(index = "1..2", arity = "0..2", paramLabel = "REVISION", description = "The old version, and the new one.")
+    List<Long> revisions = new ArrayList<>();
+
+    @Option(
+            names = {"-f", "--file"},
+            paramLabel = "FILE",
+            description = "A local file as the new version; - for standard input.")
+    @Nullable
+    String file;
+
+    /** One side of the comparison. */
+    private record Side(String label, String text) {
+        static final Side NONE = new Side("/dev/null", "");
+
+        static Side of(ConfigDocument config) {
+            return new Side(Documents.label(config), ConfigContent.text(config));
+        }
+    }
+
+    @Override
+    public Integer call() {
+        if (file != null && revisions.size() == 2) {
+            throw OptionValues.invalid("--file", file, "at most one revision with a file");
+        }
+        try (Session session = config.mesh.session()) {
+            Documents documents = new Documents(config.mesh, session);
+            if (file == null && revisions.isEmpty()) {
+                List<ConfigVersion> history = session.call(
+                                ConfigServiceGrpc.getListConfigHistoryMethod(),
+                                ListConfigHistoryRequest.newBuilder().setName(name).build())
+                        .getVersionsList();
+                return show(side(documents, history, 1), side(documents, history, 0));
+            }
+            ConfigDocument old = documents.read(name, revisions.isEmpty() ? null : revisions.getFirst());
+            return show(
+                    Side.of(old),
+                    file == null
+                            ? Side.of(documents.read(name, revisions.size() == 2 ? revisions.getLast() : null))
+                            : local(file, old));
+        }
+    }
+
+    private Side side(Documents documents, List<ConfigVersion> history, int index) {
+        return index >= history.size() || history.get(index).getDeleted()
+                ? Side.NONE
+                : Side.of(documents.read(name, history.get(index).getRevision()));
+    }
+
+    /** A structured document is compared by its values, not by the layout of the file. */
+    private Side local(String path, ConfigDocument old) {
+        Streams streams = config.mesh.streams();
+        String text = ConfigContent.read(path, streams.in(), streams::note);
+        return new Side(
+                path, old.hasText() ? text : ConfigContent.text(ConfigContent.parse(name, ConfigContent.STRUCTURED, path, text)));
+    }
+
+    private int show(Side old, Side next) {
+        Streams streams = config.mesh.streams();
+        String diff = UnifiedDiff.of(old.label(), old.text(), next.label(), next.text());
+        Format format = config.mesh.global().format();
+        if (format == Format.TABLE) {
+            UnifiedDiff.print(diff, streams);
+        } else {
+            String json = "{\"from\": %s, \"to\": %s, \"diff\": %s}"
+                    .formatted(Json.quote(old.label()), Json.quote(next.label()), Json.quote(diff));
+            streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+        }
+        return diff.isEmpty() ? 0 : 1;
+    }
+}

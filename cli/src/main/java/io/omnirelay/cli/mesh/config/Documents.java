@@ -1,0 +1,76 @@
+package io.omnirelay.cli.mesh.config;
+
+import io.meshkit.v1.ConfigMutationResponse;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.GetConfigRequest;
+import io.meshkit.v1.GetConfigVersionRequest;
+import io.meshkit.v1.GetConfigVersionResponse;
+import io.meshkit.v1.PutConfigRequest;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.file.ConfigContent;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.UnifiedDiff;
+import org.jspecify.annotations.Nullable;
+
+/** The reads and writes of whole documents that the config commands share. */
+record Documents(MeshCommand mesh, Session session) {
+    /** @param revision null for the current version */
+    ConfigDocument read(String name, @Nullable Long revision) {
+        return revision == null
+                ? session.call(
+                                ConfigServiceGrpc.getGetConfigMethod(),
+                                GetConfigRequest.newBuilder().setName(name).build())
+                        .getConfig()
+                : version(name, revision).getConfig();
+    }
+
+    GetConfigVersionResponse version(String name, long revision) {
+        return session.call(
+                ConfigServiceGrpc.getGetConfigVersionMethod(),
+                GetConfigVersionRequest.newBuilder().setName(name).setRevision(revision).build());
+    }
+
+    /** The document that a write would replace; null if there is none, or if the caller may only write it. */
+    @Nullable
+    ConfigDocument replaced(String name) {
+        try {
+            return session.client().config().get(name);
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.NOT_FOUND || e.code() == ErrorCode.FORBIDDEN) {
+                return null;
+            }
+            throw e;
+        }
+    }
+
+    /** Writes the content and shows the result. If nothing is changed yet, it also shows what would change. */
+    ConfigMutationResponse write(PutConfigRequest.Builder request, @Nullable ConfigDocument replaced, MutationFlags flags) {
+        var method = ConfigServiceGrpc.getPutConfigMethod();
+        ConfigMutationResponse response = session.call(method, request.build(), flags.options());
+        mesh.shown(method, response);
+        Streams streams = mesh.streams();
+        if (flags.changesNothing() && mesh.global().format() == Format.TABLE && streams.rows() != Streams.Rows.NAMES) {
+            ConfigDocument after = response.getConfig();
+            UnifiedDiff.print(
+                    UnifiedDiff.of(
+                            replaced == null ? "/dev/null" : label(replaced),
+                            replaced == null ? "" : ConfigContent.text(replaced),
+                            after.getName(),
+                            ConfigContent.text(after)),
+                    streams);
+        }
+        return response;
+    }
+
+    /** The name of a version in a diff. */
+    static String label(ConfigDocument config) {
+        return config.getName() + "@" + config.getMeta().getModRevision();
+    }
+}

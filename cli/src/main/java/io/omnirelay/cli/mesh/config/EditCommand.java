@@ -1,0 +1,128 @@
+package io.omnirelay.cli.mesh.config;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.file.ConfigContent;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.ops.ShellCommand;
+import io.omnirelay.cli.ops.imports.RecordVerbs;
+import io.omnirelay.cli.output.ShellWord;
+import io.omnirelay.cli.output.Streams;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh config edit}. */
+@Command(
+        name = "edit",
+        description = "Opens a document in $$VISUAL or $$EDITOR, and saves it unless someone else has changed it meanwhile.",
+        footer = {"", "A structured document is edited as YAML. If the edit cannot be saved, its file is kept."})
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class EditCommand implements Callable<Integer> {
+    @ParentCommand
+    ConfigCommand config;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = ConfigCommand.NAME)
+    String name;
+
+    @Mixin
+    MutationFlags flags;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Streams streams = config.mesh.streams();
+        String editor = editor(streams);
+        try (Session session = config.mesh.session()) {
+            ConfigDocument before = session.client().config().get(name);
+            // Only its owner can read it.
+            Path file = Files.createTempFile("omnirelay-" + name + "-", extension(before));
+            Files.writeString(file, ConfigContent.text(before));
+            streams.flush();
+            Optional<String> failure = ShellCommand.interactive(
+                    editor + " \"$CONFIG_FILE\"", Map.of("CONFIG_FILE", file.toString()));
+            try {
+                save(new Documents(config.mesh, session), before, file, failure);
+            } catch (RegistryException e) {
+                throw Files.exists(file) ? keeping(e, before, file) : e;
+            }
+        }
+        return 0;
+    }
+
+    private static String editor(Streams streams) {
+        return Stream.of("VISUAL", "EDITOR")
+                .map(variable -> streams.environment().getOrDefault(variable, ""))
+                .filter(command -> !command.isBlank())
+                .findFirst()
+                .or(() -> streams.inTerminal() ? Optional.of("vi") : Optional.empty())
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "EDITOR is not set, and there is no terminal for vi",
+                        "Set EDITOR, or use config get and config put."));
+    }
+
+    /** Editors choose their highlighting by it. */
+    private String extension(ConfigDocument document) {
+        String format = document.hasText() ? ConfigContent.formatName(document) : "yaml";
+        return format.equals("text") ? "-" + name : "." + format;
+    }
+
+    /** Deletes the file unless it has an edit that is not saved. */
+    private void save(Documents documents, ConfigDocument before, Path file, Optional<String> editorFailure)
+            throws IOException {
+        Streams streams = config.mesh.streams();
+        String text = ConfigContent.read(file.toString(), streams.in(), streams::note);
+        boolean isUnchanged = text.equals(ConfigContent.text(before));
+        if (isUnchanged || text.isBlank()) {
+            Files.delete(file);
+        }
+        if (editorFailure.isPresent()) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, "the editor " + editorFailure.get(), "Nothing was changed.");
+        }
+        if (isUnchanged || text.isBlank()) {
+            config.mesh.text().println("config " + name + ": edit cancelled, the file is " + (isUnchanged ? "unchanged" : "empty"));
+            return;
+        }
+        if (flags.ifMatch.isEmpty()) {
+            flags.ifMatch = Long.toString(before.getMeta().getModRevision());
+        }
+        ConfigDocument after = ConfigContent.parse(name, ConfigContent.formatName(before), file.toString(), text);
+        String approval = documents.write(RecordVerbs.put(after), before, flags).getResult().getApprovalId();
+        if (flags.changesNothing()) {
+            streams.note("to save the edit, run this with the same --reason and --ticket: " + put(file) + " --if-match "
+                    + ShellWord.of(flags.ifMatch) + (approval.isEmpty() ? "" : " --approval " + approval));
+        } else {
+            Files.delete(file);
+        }
+    }
+
+    private RegistryException keeping(RegistryException cause, ConfigDocument before, Path file) {
+        ErrorDetail.Builder detail = cause.detail().toBuilder();
+        long revision = before.getMeta().getModRevision();
+        if (cause.code() == ErrorCode.REVISION_MISMATCH) {
+            detail.setMessage("someone else changed config " + name + " while you were editing it")
+                    .setHint("Your edit is kept in " + file + ". See their change with: omnirelay mesh config diff " + name
+                            + " " + revision + "\nMerge it into your file, and then run: " + put(file));
+        } else {
+            detail.setHint(detail.getHint() + "\nYour edit is kept in " + file + ". Save it with: " + put(file)
+                    + " --if-match " + revision);
+        }
+        return new RegistryException(detail.build());
+    }
+
+    private String put(Path file) {
+        return "omnirelay mesh config put " + name + " -f " + ShellWord.of(file.toString());
+    }
+}

@@ -1,0 +1,26 @@
+package io.omnirelay.cli.mesh.config;
+
+import io.omnirelay.cli.common.Texts;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that change a document's labels. */
+final class LabelFlags {
+    @Option(names = "--label", paramLabel = "KEY=VALUE", description = "A label to set. Repeatable.")
+    @Nullable
+    Map<String, String> set;
+
+    @Option(names = "--remove-label", paramLabel = "KEY", description = "A label to remove. Repeatable.")
+    @Nullable
+    List<String> removed;
+
+    Map<String, String> set() {
+        return set == null ? Map.of() : set;
+    }
+
+    List<String> removed() {
+        return Texts.of(removed);
+    }
+}

@@ -1,0 +1,96 @@
+package io.omnirelay.cli.mesh.config;
+
+import io.meshkit.v1.ConfigDocument;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Interrupt;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.config.ConfigSync;
+import io.omnirelay.cli.ops.config.SyncedFile;
+import io.omnirelay.cli.output.OutputFile;
+import io.omnirelay.cli.output.Streams;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh config sync}. */
+@Command(
+        name = "sync",
+        description = "Keeps a file current with a document, and runs a command after each change.",
+        footer = {
+            "",
+            "The file is replaced atomically. It stays as it is while the registry is unreachable, or if the",
+            "document is deleted. A structured document is written as JSON, or as YAML to a .yaml file.",
+            "Commands run in sh, with the variables CONFIG_FILE, CONFIG_NAME and CONFIG_REVISION."
+        })
+@IgnoredOptions({"--output", "--json"})
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class SyncCommand implements Callable<Integer> {
+    @ParentCommand
+    ConfigCommand config;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = ConfigCommand.NAME)
+    String name;
+
+    @Option(names = "--out", paramLabel = "FILE", required = true, description = "The file to keep current.")
+    Path out;
+
+    @Option(
+            names = "--exec",
+            paramLabel = "COMMAND",
+            description = "Run this after the file has changed. If it fails, it is retried.")
+    @Nullable
+    String exec;
+
+    @Option(
+            names = "--check",
+            paramLabel = "COMMAND",
+            description = "Run this on each new version, in $$CONFIG_FILE. If it fails, the file is not replaced.")
+    @Nullable
+    String check;
+
+    @Option(
+            names = "--exec-timeout",
+            paramLabel = "TIME",
+            description = "Time limit for each of the two commands. Default: ${DEFAULT-VALUE}.")
+    String execTimeout = "30s";
+
+    @Option(names = "--once", description = "Update the file once, and exit.")
+    boolean once;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Path target = OutputFile.resolved(out);
+        Path directory = target.getParent();
+        if (directory == null
+                || !Files.isDirectory(directory)
+                || !Files.isWritable(directory)
+                || (Files.exists(target) && !Files.isRegularFile(target))) {
+            throw OptionValues.invalid("--out", out.toString(), "a regular file in a directory that exists and is writable");
+        }
+        if (name.isEmpty()) {
+            throw OptionValues.missing("NAME", "the name of a document");
+        }
+        Streams streams = config.mesh.streams();
+        SyncedFile file = new SyncedFile(out, check, exec, OptionValues.duration("--exec-timeout", execTimeout), streams);
+        try (Session session = config.mesh.session()) {
+            if (once) {
+                ConfigDocument document = new Documents(config.mesh, session).read(name, null);
+                if (!file.update(document)) {
+                    file.report(document, "unchanged");
+                }
+                return 0;
+            }
+            ConfigSync sync = new ConfigSync(name, file, streams);
+            try (Interrupt interrupt = new Interrupt(sync::stop, streams, 0)) {
+                sync.run(session);
+            }
+        }
+        return 0;
+    }
+}

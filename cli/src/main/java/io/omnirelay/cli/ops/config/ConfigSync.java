@@ -1,0 +1,110 @@
+package io.omnirelay.cli.ops.config;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.Informer;
+import io.meshkit.client.InformerHandler;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.WatchConfigRequest;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Streams;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/** Follows a config document and updates a file. Versions that arrive while a command runs are skipped for the newest. */
+public final class ConfigSync {
+    private static final Duration IDLE = Duration.ofSeconds(1);
+    private static final Duration RETRY_MAX = Duration.ofMinutes(1);
+
+    private final String name;
+    private final SyncedFile file;
+    private final Streams streams;
+    private final Semaphore changes = new Semaphore(0);
+    private volatile boolean stopped;
+    private @Nullable ConfigDocument tried;
+    private @Nullable Duration retryDelay;
+    private long retryAtNanos;
+    private String state = "";
+
+    public ConfigSync(String name, SyncedFile file, Streams streams) {
+        this.name = name;
+        this.file = file;
+        this.streams = streams;
+    }
+
+    /**
+     * Runs until {@link #stop}. An outage does not end it, not even at the start.
+     *
+     * @throws RegistryException if the registry refuses the watch
+     */
+    public void run(Session session) throws InterruptedException {
+        WatchConfigRequest request = session.reading(WatchConfigRequest.newBuilder().setName(name).build());
+        try (Informer<ConfigDocument> informer =
+                Informer.config(session.client(), request).handler(new Wake()).start()) {
+            var unused = informer.awaitSynced(session.settings().deadline());
+            while (!stopped) {
+                Optional<RegistryException> failure = informer.failure();
+                if (failure.isPresent()) {
+                    throw failure.get();
+                }
+                Optional<ConfigDocument> config = informer.get(name);
+                note(informer.isStale() ? "the registry does not answer" : config.isEmpty() ? "config " + name + " does not exist" : "");
+                if (config.isPresent()) {
+                    update(config.get());
+                }
+                if (changes.tryAcquire(IDLE.toMillis(), TimeUnit.MILLISECONDS)) {
+                    changes.drainPermits();
+                }
+            }
+        }
+    }
+
+    /** Thread: any. */
+    public void stop() {
+        stopped = true;
+        changes.release();
+    }
+
+    private void note(String trouble) {
+        if (!trouble.equals(state)) {
+            streams.note(trouble.isEmpty()
+                    ? "following config " + name + " again"
+                    : trouble + "; " + file.file() + " stays as it is, and the sync continues");
+        }
+        state = trouble;
+    }
+
+    private void update(ConfigDocument config) throws InterruptedException {
+        if (!config.equals(tried)) {
+            retryDelay = null;
+        } else if (retryDelay == null || System.nanoTime() - retryAtNanos < 0) {
+            return;
+        }
+        tried = config;
+        try {
+            if (!file.update(config)) {
+                file.report(config, "unchanged");
+            }
+            retryDelay = null;
+        } catch (RegistryException e) {
+            Duration doubled = retryDelay == null ? IDLE : retryDelay.multipliedBy(2);
+            retryDelay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
+            retryAtNanos = System.nanoTime() + retryDelay.toNanos();
+            streams.note(e.detail().getMessage() + ". " + e.detail().getHint() + " Retrying in " + retryDelay.toSeconds() + " s.");
+        }
+    }
+
+    private final class Wake implements InformerHandler<ConfigDocument> {
+        @Override
+        public void added(String name, ConfigDocument record) {
+            changes.release();
+        }
+
+        @Override
+        public void updated(String name, ConfigDocument before, ConfigDocument after) {
+            changes.release();
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Keeps local files current with config documents. */
+@NullMarked
+package io.omnirelay.cli.ops.config;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,134 @@
+package io.omnirelay.cli.output;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import com.jayway.jsonpath.Configuration;
+import com.jayway.jsonpath.JsonPath;
+import com.jayway.jsonpath.JsonPathException;
+import com.jayway.jsonpath.Option;
+import com.jayway.jsonpath.spi.json.GsonJsonProvider;
+import com.jayway.jsonpath.spi.mapper.GsonMappingProvider;
+
+/**
+ * A template in the syntax of kubectl's {@code -o jsonpath}: text, and in braces paths, quoted strings, and
+ * {@code range PATH} up to {@code end}. A path that matches nothing prints nothing.
+ */
+public final class JsonPathTemplate {
+    private static final Configuration GSON = Configuration.builder()
+            .jsonProvider(new GsonJsonProvider())
+            .mappingProvider(new GsonMappingProvider())
+            .options(Option.ALWAYS_RETURN_LIST, Option.SUPPRESS_EXCEPTIONS)
+            .build();
+    private static final Pattern TOKEN = Pattern.compile("\\{((?:\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*+'|[^{}\"'])*+)}|([^{]+)");
+    /** A key with escaped dots, as in {@code .labels.app\.kubernetes\.io/name}. */
+    private static final Pattern DOTTED_KEY = Pattern.compile("\\.([\\w/-]+(?:\\\\\\.[\\w/-]+)+)");
+
+    private sealed interface Part {}
+
+    private record Text(String text) implements Part {}
+
+    private record Select(JsonPath path, boolean fromRoot) implements Part {
+        List<JsonElement> matches(JsonElement root, JsonElement current) {
+            JsonElement from = fromRoot ? root : current;
+            if (path.getPath().equals("$")) {
+                return List.of(from);
+            }
+            Object found = path.read(from, GSON);
+            return found instanceof JsonArray all ? all.asList() : List.of();
+        }
+    }
+
+    private record Range(Select over, List<Part> body) implements Part {}
+
+    private final List<Part> parts;
+
+    private JsonPathTemplate(List<Part> parts) {
+        this.parts = parts;
+    }
+
+    /** @throws IllegalArgumentException if the template is malformed */
+    public static JsonPathTemplate parse(String template) {
+        String text = template.contains("{") ? template : "{" + template + "}";
+        Deque<List<Part>> open = new ArrayDeque<>(List.of(new ArrayList<Part>()));
+        Matcher token = TOKEN.matcher(text);
+        for (int at = 0; at < text.length(); at = token.end()) {
+            if (!token.region(at, text.length()).lookingAt()) {
+                throw new IllegalArgumentException("a brace or a quote is not closed");
+            }
+            String action = token.group(1) == null ? null : token.group(1).strip();
+            if (action == null) {
+                open.element().add(new Text(token.group(2)));
+            } else if (action.equals("end") && open.size() > 1) {
+                open.pop();
+            } else if (action.startsWith("range ")) {
+                Range range = new Range(select(action.substring("range ".length()).strip()), new ArrayList<>());
+                open.element().add(range);
+                open.push(range.body());
+            } else {
+                open.element().add(action.startsWith("\"") || action.startsWith("'") ? text(action) : select(action));
+            }
+        }
+        if (open.size() > 1) {
+            throw new IllegalArgumentException("a range has no {end}");
+        }
+        return new JsonPathTemplate(open.element());
+    }
+
+    private static Text text(String quoted) {
+        try {
+            return new Text(JsonParser.parseString(quoted).getAsString());
+        } catch (JsonParseException e) {
+            throw new IllegalArgumentException(quoted + " is not a string", e);
+        }
+    }
+
+    private static Select select(String expression) {
+        if (!expression.matches("(?s)[$@.\\[].*")) {
+            throw new IllegalArgumentException("{" + expression + "} is not a path, which begins with a dot");
+        }
+        String path = DOTTED_KEY
+                .matcher(expression.replaceFirst("^[$@]", "").replaceFirst("^\\.$", ""))
+                .replaceAll(key -> "['" + key.group(1).replace("\\", "") + "']");
+        try {
+            return new Select(JsonPath.compile("$" + path), expression.startsWith("$"));
+        } catch (JsonPathException | IndexOutOfBoundsException e) {
+            throw new IllegalArgumentException(expression + " is not a valid path", e);
+        }
+    }
+
+    /** The template's text for one JSON value. */
+    public String apply(String json) {
+        JsonElement root = JsonParser.parseString(json);
+        StringBuilder out = new StringBuilder();
+        append(parts, root, root, out);
+        return out.toString();
+    }
+
+    private static void append(List<Part> parts, JsonElement root, JsonElement current, StringBuilder out) {
+        for (Part part : parts) {
+            switch (part) {
+                case Text(String text) -> out.append(text);
+                case Select select ->
+                    out.append(select.matches(root, current).stream()
+                            .map(JsonPathTemplate::shown)
+                            .collect(Collectors.joining(" ")));
+                case Range(Select over, List<Part> body) ->
+                    over.matches(root, current).forEach(item -> append(body, root, item, out));
+            }
+        }
+    }
+
+    private static String shown(JsonElement value) {
+        return value.isJsonNull() ? "" : value.isJsonPrimitive() ? value.getAsString() : value.toString();
+    }
+}

@@ -1,0 +1,125 @@
+package io.omnirelay.cli.mesh;
+
+import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.DomainRegistry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Imports from Consul and etcd. The inputs have the form that Consul 1.7 and etcdctl 3.4 write. */
+class MigrationImportTest {
+    private static final String CONSUL_KV = """
+            [{"key": "config/", "flags": 0, "value": ""},
+             {"key": "config/empty", "flags": 0, "value": ""},
+             {"key": "config/orders/application.yml", "flags": 0, "value": "IyBvcmRlcnMKc2VydmVyOgogIHBvcnQ6IDgwODAK"},
+             {"key": "config/orders/greeting", "flags": 0, "value": "R3LDvMOfZQ=="}]
+            """;
+    private static final String ETCD = """
+            {"header":{"cluster_id":14841639068965178418,"member_id":10276657743932975437,"revision":5,"raft_term":2},"kvs":[
+            {"key":"L2NvbmZpZy9lbXB0eQ==","create_revision":4,"mod_revision":4,"version":1},
+            {"key":"L2NvbmZpZy9sb2Nr","create_revision":5,"mod_revision":5,"version":1,"value":"eA==","lease":7587899854564235272},
+            {"key":"L2NvbmZpZy9vcmRlcnMvYXBwbGljYXRpb24ueW1s","version":1,"value":"IyBvcmRlcnMKc2VydmVyOgogIHBvcnQ6IDgwODAK"},
+            {"key":"L2NvbmZpZy9vcmRlcnMvZ3JlZXRpbmc=","create_revision":3,"mod_revision":3,"version":1,"value":"R3LDvMOfZQ=="}],
+            "count":4}
+            """;
+
+    @TempDir
+    Path directory;
+
+    private DomainRegistry registry;
+    private Cli cli;
+
+    @BeforeEach
+    void start() throws Exception {
+        registry = new DomainRegistry(directory).upgraded();
+        cli = registry.cli(directory);
+    }
+
+    @AfterEach
+    void stop() throws Exception {
+        registry.close();
+    }
+
+    private String file(String name, String text) throws IOException {
+        return Files.writeString(directory.resolve(name), text).toString();
+    }
+
+    private Cli.Result config(String... args) {
+        return cli.run(Stream.concat(Stream.of("mesh", "config"), Stream.of(args)).toArray(String[]::new));
+    }
+
+    private String ok(String... args) {
+        Cli.Result result = config(args);
+        assertThat(result.exitCode()).as(result.err()).isZero();
+        return result.out();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"consul-kv", "etcd"})
+    void keys_becomeDocuments_orOneTree(String source) throws Exception {
+        String export = file("export.json", source.equals("etcd") ? ETCD : CONSUL_KV);
+        ok("import", "--from", source, "--prefix", "config/", export);
+        ok("import", "--from", source, "--prefix", "/config/", "-f", export);
+
+        assertThat(ok("list", "-o", "name").lines()).containsExactly("empty", "orders.application.yml", "orders.greeting");
+        assertThat(ok("get", "orders.application.yml")).isEqualTo("# orders\nserver:\n  port: 8080\n");
+        assertThat(ok("get", "orders.application.yml", "--key", "server.port")).isEqualTo("8080\n");
+        assertThat(ok("get", "empty")).isEmpty();
+
+        ok("import", "--from", source, "--into", "all", export);
+        assertThat(ok("get", "all", "--key", "config.orders.greeting")).isEqualTo("Grüße\n");
+    }
+
+    @Test
+    void keysThatCannotBeImported_stopTheImport_unlessTheyAreSkipped() throws Exception {
+        String export = file("export.json", """
+                [{"key": "a/b", "value": "eA=="}, {"key": "a.b", "value": "eA=="}, {"key": "logo", "value": "/w=="}]""");
+
+        assertThat(config("import", "--from", "consul-kv", export).err())
+                .contains("would both be named a.b", "logo has a value that is not UTF-8");
+        assertThat(config("import", "--from", "etcd", export).err()).contains("etcdctl get --prefix");
+        assertThat(config("import", "--from", "etcd", file("part.json", ETCD.replace("\"count\"", "\"more\":true,\"count\""))).err())
+                .contains("--limit");
+        assertThat(ok("list", "-o", "name")).isEmpty();
+
+        ok("import", "--from", "consul-kv", export, "--skip-invalid");
+        assertThat(ok("list", "-o", "name")).isEqualTo("a.b\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'service': {'id': 'web-1', 'name': 'web', 'tags': ['v=2'], 'address': '10.0.0.5', 'port': 80, 'meta': {'m': '1.10'}}}",
+                "{'services': [{'id': 'web-1', 'name': 'web', 'tags': ['v=2'], 'address': '10.0.0.5', 'port': 80, 'meta': {'m': '1.10'}}]}",
+                "{'web-1': {'ID': 'web-1', 'Service': 'web', 'Tags': ['v=2'], 'Meta': {'m': '1.10'}, 'Port': 80, 'Address': '10.0.0.5'}}",
+                "[{'ID': 'u', 'Node': 'n1', 'Address': '10.0.0.5', 'ServiceKind': '', 'ServiceID': 'web-1', 'ServiceName': 'web',"
+                        + " 'ServiceTags': ['v=2'], 'ServiceAddress': '', 'ServiceMeta': {'m': '1.10'}, 'ServicePort': 80}]",
+                "[{'Node': {'Node': 'n1', 'Address': '10.0.0.5'}, 'Service': {'ID': 'web-1', 'Service': 'web', 'Tags': ['v=2'],"
+                        + " 'Address': '', 'Meta': {'m': '1.10'}, 'Port': 80}, 'Checks': []}]"
+            })
+    void consulServices_becomePeers(String json) throws Exception {
+        cli.ok("mesh", "import", file("web.json", json.replace('\'', '"')));
+
+        String fields = "{range .peers[*]}{.id} {.role} {.endpoints[0].address} {.meta.labels.v} {.meta.labels.m}{end}";
+        assertThat(cli.ok("mesh", "peers", "list", "-o", "jsonpath=" + fields))
+                .isEqualTo((json.startsWith("[") ? "n1." : "") + "web-1 web 10.0.0.5:80 2 1.10");
+    }
+
+    @Test
+    void consulService_withoutAddress_orInHcl_isRefusedWithTheNextStep() throws Exception {
+        assertThat(cli.run("mesh", "import", file("db.json", "{\"service\": {\"name\": \"db\", \"port\": 5432}}")).err())
+                .contains("db has no address", "/v1/catalog/service/db");
+        assertThat(cli.run("mesh", "import", file("db.hcl", "service {\n  name = \"db\"\n}\n")).err())
+                .contains("HCL", "/v1/agent/services");
+    }
+}
