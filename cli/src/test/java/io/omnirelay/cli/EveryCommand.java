@@ -34,7 +34,7 @@ final class EveryCommand {
             "mesh shards rebalance rollback n.1 --yes",
             "mesh snapshot restore BACKUP --dry-run",
             "mesh config patch mesh --patch {\"a\":1}",
-            "mesh config put a --file FILE",
+            "mesh config put a --file FILE --format text",
             "mesh config get mesh --revision 1",
             "mesh transact --file TRANSACTION",
             "mesh leaders renew 7",

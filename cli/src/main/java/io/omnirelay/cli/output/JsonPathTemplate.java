@@ -96,6 +96,9 @@ public final class JsonPathTemplate {
         if (!expression.matches("(?s)[$@.\\[].*")) {
             throw new IllegalArgumentException("{" + expression + "} is not a path, which begins with a dot");
         }
+        if (expression.lastIndexOf('[') > expression.lastIndexOf(']')) {
+            throw new IllegalArgumentException("a bracket in " + expression + " is not closed");
+        }
         String path = DOTTED_KEY
                 .matcher(expression.replaceFirst("^[$@]", "").replaceFirst("^\\.$", ""))
                 .replaceAll(key -> "['" + key.group(1).replace("\\", "") + "']");

@@ -19,16 +19,25 @@ public final class UnifiedDiff {
         var patch = DiffUtils.diff(before, lines(newText), new MyersDiffWithLinearSpace<>());
         StringBuilder diff = new StringBuilder();
         List<String> lines = UnifiedDiffUtils.generateUnifiedDiff(oldName, newName, before, patch, CONTEXT_LINES);
-        for (int i = 0; i < lines.size(); i++) {
-            String line = lines.get(i);
-            if (i < 2 || line.startsWith("@@")) {
-                // The library numbers an empty text from line 1, and patch expects 0.
-                diff.append(i < 2 ? line : line.replace("-1,0 ", "-0,0 ").replace("+1,0 ", "+0,0 ")).append('\n');
-            } else {
-                diff.append(line).append(line.endsWith("\n") ? "" : "\n\\ No newline at end of file\n");
+        // The algorithm mixes removed and added lines, but people expect the removed ones first.
+        StringBuilder added = new StringBuilder();
+        lines.stream().limit(2).forEach(header -> diff.append(header).append('\n'));
+        for (String line : lines.subList(Math.min(2, lines.size()), lines.size())) {
+            if (!line.startsWith("+") && !line.startsWith("-")) {
+                diff.append(added);
+                added.setLength(0);
             }
+            (line.startsWith("+") ? added : diff).append(terminated(line));
         }
-        return diff.toString();
+        return diff.append(added).toString();
+    }
+
+    private static String terminated(String line) {
+        if (line.startsWith("@@")) {
+            // The library numbers an empty text from line 1, and patch expects 0.
+            return line.replace("-1,0 ", "-0,0 ").replace("+1,0 ", "+0,0 ") + "\n";
+        }
+        return line.endsWith("\n") ? line : line + "\n\\ No newline at end of file\n";
     }
 
     private static List<String> lines(String text) {

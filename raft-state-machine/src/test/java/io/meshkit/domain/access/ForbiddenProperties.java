@@ -1,5 +1,9 @@
 package io.meshkit.domain.access;
 
+import io.meshkit.v1.ConfigText;
+
+import io.meshkit.v1.PutConfigRequest;
+
 import static io.meshkit.domain.Registry.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -147,6 +151,7 @@ class ForbiddenProperties {
                     .setNamespace(ShardFleet.NS)
                     .build(),
             Make.shard(ShardFleet.NS, "s", ""),
+            PutConfigRequest.newBuilder().setName("a").setText(ConfigText.newBuilder().setContent("x")).build(),
             CreateRebalancePlanRequest.newBuilder()
                     .setNamespace(ShardFleet.NS)
                     .addMoves(RebalanceMove.newBuilder().setShardId("s").setToNodeId("p"))

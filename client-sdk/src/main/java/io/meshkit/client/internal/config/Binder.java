@@ -54,7 +54,7 @@ public final class Binder implements TypeAdapterFactory {
 
     @Override
     public <T> TypeAdapter<T> create(Gson gson, TypeToken<T> type) {
-        TypeAdapter<JsonElement> trees = gson.getDelegateAdapter(this, TypeToken.get(JsonElement.class));
+        TypeAdapter<JsonElement> trees = gson.getAdapter(JsonElement.class);
         // Gson has no adapter for java.time in all versions, and fails when it is asked for one.
         TypeAdapter<T> standard = type.getRawType() == Duration.class ? null : gson.getDelegateAdapter(this, type);
         return new TypeAdapter<>() {
@@ -76,12 +76,32 @@ public final class Binder implements TypeAdapterFactory {
                     if (scalar == null && standard == null) {
                         throw new IllegalArgumentException("a duration such as 30s is expected");
                     }
-                    return scalar != null || standard == null ? (T) scalar : standard.fromJsonTree(shaped(type, tree));
+                    return scalar != null || standard == null ? (T) scalar : Binder.read(standard, type, shaped(type, tree));
                 } catch (RuntimeException e) {
                     throw new Misfit(path, e);
                 }
             }
         };
+    }
+
+    private static <T> T read(TypeAdapter<T> standard, TypeToken<T> type, JsonElement tree) {
+        try {
+            return standard.fromJsonTree(tree);
+        } catch (Misfit misfit) {
+            if (Map.class.isAssignableFrom(type.getRawType()) && tree instanceof JsonObject map) {
+                // Gson's paths leave out the keys of maps, so the entry has to be found by trying each alone.
+                map.asMap().forEach((key, value) -> {
+                    JsonObject entry = new JsonObject();
+                    entry.add(key, value);
+                    try {
+                        var unused = standard.fromJsonTree(entry);
+                    } catch (Misfit inner) {
+                        throw new Misfit(key, inner);
+                    }
+                });
+            }
+            throw misfit;
+        }
     }
 
     /** Collects the path of the value on the way up, because Gson starts a new path for each subtree. */
@@ -94,7 +114,8 @@ public final class Binder implements TypeAdapterFactory {
         Misfit(String parent, RuntimeException cause) {
             super(cause instanceof Misfit ? cause.getCause() : cause);
             if (cause instanceof Misfit inner) {
-                this.path = parent + (parent.isEmpty() || inner.path.startsWith("[") ? "" : ".") + inner.path;
+                boolean needsDot = !parent.isEmpty() && !inner.path.isEmpty() && !inner.path.startsWith("[");
+                this.path = parent + (needsDot ? "." : "") + inner.path;
                 this.problem = inner.problem;
             } else {
                 // Gson wraps what a constructor throws, and its message then has all the values.
