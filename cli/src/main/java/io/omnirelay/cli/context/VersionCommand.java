@@ -33,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "version",
         description = "Shows the version of this command and of each node.",
-        footer = {"", "It fails only if a quorum is selected and none of its nodes reports a version."})
+        footer = {"", "It fails only if a quorum is selected and none of its nodes answers."})
 @IgnoredOptions("--consistency")
 public final class VersionCommand implements Callable<Integer> {
     public static final String VERSION = "0.1.0-SNAPSHOT";
@@ -103,7 +103,12 @@ public final class VersionCommand implements Callable<Integer> {
                 }
             });
             if (servers.isEmpty()) {
-                throw failures.values().iterator().next();
+                RegistryException first = failures.values().iterator().next();
+                if (first.code() != ErrorCode.FORBIDDEN) {
+                    throw first;
+                }
+                streams.note("this credential may not read the quorum's status, which has the versions of the nodes");
+                return;
             }
             failures.forEach((node, why) -> streams.note(node + " did not report its version: " + why.detail().getMessage()));
         }

@@ -1,5 +1,9 @@
 package io.omnirelay.cli.file;
 
+import java.util.regex.Matcher;
+
+import java.util.HashSet;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -30,17 +34,28 @@ final class ConsulServices {
     private static final int HEAD_CHARS = 4096;
 
     private static final Pattern OF_MESH = Pattern.compile("apiVersion|\"kind\"\\s*:\\s*\"Mesh\"");
+    private static final Pattern OF_CONSUL =
+            Pattern.compile("(?is)\\A(//[^\\n]*\\s*)*+[\\[{].*\"(services?|servicename|name)\"\\s*:");
     private static final Pattern HCL = Pattern.compile("(?m)^\\s*services?\\s*(=\\s*\\[?\\s*)?\\{");
 
     private final List<Peer> peers = new ArrayList<>();
     private final List<String> problems = new ArrayList<>();
     private final Set<String> notes = new LinkedHashSet<>();
 
-    private ConsulServices() {}
+    private final Set<String> ids = new HashSet<>();
+    private final String nodeAddress;
 
-    /** Empty if the file is not Consul's. */
-    static Optional<List<Peer>> read(TextFile file, Consumer<String> notes) {
-        ConsulServices services = new ConsulServices();
+    private ConsulServices(String nodeAddress) {
+        this.nodeAddress = nodeAddress;
+    }
+
+    /**
+     * Empty if the file is not Consul's.
+     *
+     * @param nodeAddress of services for which the file has no address; may be empty
+     */
+    static Optional<List<Peer>> read(TextFile file, String nodeAddress, Consumer<String> notes) {
+        ConsulServices services = new ConsulServices(nodeAddress);
         try (Reader head = file.reader();
                 Reader whole = file.reader()) {
             char[] chars = new char[HEAD_CHARS];
@@ -53,13 +68,14 @@ final class ConsulServices {
                         file.name() + " is in HCL, and only Consul's JSON can be imported",
                         "Import what the agent has loaded: curl localhost:8500/v1/agent/services | omnirelay mesh import -");
             }
-            boolean isJson = begin.startsWith("{") || begin.startsWith("[");
-            if (!isJson || !services.add(JsonParser.parseReader(whole))) {
+            if (!OF_CONSUL.matcher(begin).find() || !services.add(JsonParser.parseReader(whole))) {
                 return Optional.empty();
             }
         } catch (JsonParseException e) {
-            // The reader of mesh files reports the place of the error.
-            return Optional.empty();
+            Matcher place = Pattern.compile("line \\d+ column \\d+").matcher(String.valueOf(e.getMessage()));
+            throw invalid(
+                    file.name() + " is malformed JSON" + (place.find() ? " at " + place.group() : ""),
+                    "Nothing was sent. Correct the file.");
         } catch (IOException e) {
             throw TextFile.unreadable(file.name(), e);
         } catch (IllegalStateException | UnsupportedOperationException e) {
@@ -138,7 +154,8 @@ final class ConsulServices {
                 .setId(RecordNames.of(nodeName.isEmpty() ? id : nodeName + "." + id))
                 .setRole(name)
                 .setRegion(text(node, "datacenter"));
-        endpoint(peer, or(text(service, prefix + "address"), text(node, "address")), text(service, prefix + "port"));
+        String host = or(text(service, prefix + "address"), or(text(node, "address"), nodeAddress));
+        endpoint(peer, host, text(service, prefix + "port").replaceFirst("\\.0*$", ""));
         if (field(service, prefix + "tags") instanceof JsonArray tags) {
             tags.forEach(tag -> label(peer, tag.getAsString()));
         }
@@ -148,7 +165,7 @@ final class ConsulServices {
         if (field(service, "check") != null || field(service, "checks") != null) {
             notes.add("health checks are not imported; omnirelay mesh agent runs such checks");
         }
-        if (peers.stream().anyMatch(other -> other.getId().equals(peer.getId()))) {
+        if (!ids.add(peer.getId())) {
             problems.add("two services have the id " + peer.getId());
         }
         peers.add(peer.build());
@@ -159,8 +176,8 @@ final class ConsulServices {
             return;
         }
         if (host.isEmpty()) {
-            problems.add(peer.getId() + " has no address, so Consul uses its node's, which the file does not name; add it,"
-                    + " or import the response of /v1/catalog/service/" + peer.getRole());
+            problems.add(peer.getId() + " has no address, so Consul uses its node's, which the file does not name; pass"
+                    + " --node-address HOST, or import the response of /v1/catalog/service/" + peer.getRole());
             return;
         }
         String address = (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
@@ -181,7 +198,7 @@ final class ConsulServices {
 
     private static String text(JsonObject object, String name) {
         JsonElement value = field(object, name);
-        return value == null ? "" : value.getAsString();
+        return value == null ? "" : value.getAsString().strip();
     }
 
     private static @Nullable JsonElement field(JsonObject object, String name) {

@@ -43,12 +43,13 @@ public interface Records extends AutoCloseable {
      *
      * @param name   of the file, or "-" for standard input
      * @param wanted the kinds of records to take from it
+     * @param nodeAddress of Consul services for which the file has no address; may be empty
      * @param notes  is notified of what the file contains but an import leaves out
      */
-    static Records open(String name, InputStream standardInput, Set<RecordKind> wanted, Consumer<String> notes) {
+    static Records open(String name, InputStream standardInput, Set<RecordKind> wanted, String nodeAddress, Consumer<String> notes) {
         TextFile text = TextFile.open(name, standardInput);
         try {
-            Optional<List<Peer>> peers = ConsulServices.read(text, notes);
+            Optional<List<Peer>> peers = ConsulServices.read(text, nodeAddress, notes);
             if (peers.isEmpty()) {
                 return MeshFile.open(text, wanted);
             }

@@ -118,7 +118,9 @@ class MigrationImportTest {
     @Test
     void consulService_withoutAddress_orInHcl_isRefusedWithTheNextStep() throws Exception {
         assertThat(cli.run("mesh", "import", file("db.json", "{\"service\": {\"name\": \"db\", \"port\": 5432}}")).err())
-                .contains("db has no address", "/v1/catalog/service/db");
+                .contains("db has no address", "--node-address");
+        cli.ok("mesh", "import", directory.resolve("db.json").toString(), "--node-address", "::1");
+        assertThat(cli.ok("mesh", "peers", "get", "db", "--json")).contains("[::1]:5432");
         assertThat(cli.run("mesh", "import", file("db.hcl", "service {\n  name = \"db\"\n}\n")).err())
                 .contains("HCL", "/v1/agent/services");
     }

@@ -38,9 +38,15 @@ final class RecordsFile {
     @Nullable
     List<String> only;
 
+    @Option(
+            names = "--node-address",
+            paramLabel = "HOST",
+            description = "For Consul services without an address: that of the node that they run on.")
+    String nodeAddress = "";
+
     Records open(Streams streams) {
         Set<RecordKind> kinds = only == null ? EnumSet.allOf(RecordKind.class) : RecordKind.ofKeys(only);
-        return Records.open(name(), streams.in(), kinds, streams::note);
+        return Records.open(name(), streams.in(), kinds, nodeAddress, streams::note);
     }
 
     /** @throws RegistryException INVALID_REQUEST unless exactly one is given */
