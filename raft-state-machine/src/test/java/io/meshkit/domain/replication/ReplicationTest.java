@@ -1,5 +1,11 @@
 package io.meshkit.domain.replication;
 
+import io.meshkit.domain.records.ConfigHistory;
+
+import io.meshkit.v1.ConfigText;
+
+import io.meshkit.v1.PutConfigRequest;
+
 import static io.meshkit.domain.records.PeerKind.PEER;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -63,6 +69,19 @@ class ReplicationTest {
         RecordMeta meta = PEER.get(mesh.store("us"), PEER.ref("b")).getMeta();
         assertThat(meta.getOrigin()).isEqualTo("eu");
         assertThat(meta.getVersionVectorMap()).isEqualTo(Map.of("eu", meta.getModRevision()));
+    }
+
+    @Test
+    void textDocument_isReplicated_withItsHistory() {
+        for (String content : List.of("a", "b")) {
+            mesh.accept("eu", PutConfigRequest.newBuilder().setName("app").setText(ConfigText.newBuilder().setContent(content.repeat(512 << 10))).build());
+        }
+        mesh.settle();
+
+        assertThat(mesh.records("us")).isEqualTo(mesh.records("eu"));
+        assertThat(ConfigHistory.of(mesh.store("us"), "app").stream().map(ConfigHistory.Version::config))
+                .hasSize(2)
+                .containsExactlyElementsOf(ConfigHistory.of(mesh.store("eu"), "app").stream().map(ConfigHistory.Version::config).toList());
     }
 
     @Test
