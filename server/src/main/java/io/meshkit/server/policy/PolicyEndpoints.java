@@ -20,13 +20,21 @@ import java.util.Set;
  */
 public final class PolicyEndpoints {
     /** Plain resources that are subject to the policy. */
-    private static final List<String> ROUTES = List.of("/healthz", "/metrics", "/openapi.json", "/prometheus/targets");
+    private static final List<String> ROUTES = List.of("/healthz", "/metrics", "/openapi.json");
 
     private static final Set<String> DIAGNOSTIC_SERVICES =
             Set.of(TransportServiceGrpc.SERVICE_NAME, SettingsServiceGrpc.SERVICE_NAME);
     private static final String REFLECTION = "grpc.reflection.v1.ServerReflection";
 
     private PolicyEndpoints() {}
+
+    /**
+     * The endpoint whose rules apply to a plain resource. Prometheus's targets share those of its metrics, because a policy
+     * written for an earlier release might allow nothing for a new endpoint, and the node would then not start.
+     */
+    public static String ofRoute(String path) {
+        return path.equals("/prometheus/targets") ? "/metrics" : path;
+    }
 
     /**
      * The endpoints that a node serves.

@@ -1,5 +1,7 @@
 package io.meshkit.server.wiring;
 
+import io.meshkit.server.policy.PolicyEndpoints;
+
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -88,7 +90,7 @@ final class ClientEndpoints implements AutoCloseable {
                 .services(services.stream()
                         .map(service -> ServerInterceptors.interceptForward(service, chain))
                         .toList());
-        routes.forEach(route -> builder.route(policy.guarded(route)));
+        routes.forEach(route -> builder.route(policy.guarded(route, PolicyEndpoints.ofRoute(route.path()))));
         OmniRelayServer server = builder.start();
         server.dropHttp3(() -> disturbance.refuses("http3"));
         live.applied("web pages", ServerConfig::corsOrigins, pages -> server.cors(Cors.of(pages)));

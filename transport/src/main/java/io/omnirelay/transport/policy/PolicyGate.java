@@ -72,14 +72,19 @@ public final class PolicyGate implements ServerInterceptor {
 
     /** The route, held to the policy. */
     public Route guarded(Route route) {
+        return guarded(route, route.path());
+    }
+
+    /** The route, held to the policy of the named endpoint. */
+    public Route guarded(Route route, String endpoint) {
         return new Route(route.path(), route.methods(), request -> {
-            if (!policy.covers(route.path())) {
+            if (!policy.covers(endpoint)) {
                 return route.handler().handle(request);
             }
             Way way = new Way(
                     TransportKind.of(new NegotiatedTransport(request.protocol(), Style.REST, Encoding.RAW)),
                     Encoding.RAW);
-            enter(route.path(), way, request.headers().get(DowngradeHeader.NAME), request.remote());
+            enter(endpoint, way, request.headers().get(DowngradeHeader.NAME), request.remote());
             try {
                 return route.handler().handle(request);
             } finally {
