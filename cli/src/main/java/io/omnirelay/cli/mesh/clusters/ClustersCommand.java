@@ -154,6 +154,14 @@ public final class ClustersCommand {
                             description = "Promote a region without contacting the primary. Changes that were not"
                                     + " replicated are lost.")
                     boolean force,
+            @Option(
+                            names = "--from",
+                            paramLabel = "CLUSTER",
+                            split = ",",
+                            description = "Demote these clusters in the same step, so that their calls move to the"
+                                    + " promoted cluster.")
+                    @Nullable
+                    List<String> from,
             @Mixin Promotion.PauseFlag pause,
             @Mixin MutationFlags flags) {
         PromoteRegionRequest request = pause.request()
@@ -169,6 +177,12 @@ public final class ClustersCommand {
                         "--pause-max applies only to a planned failover to a region",
                         "Remove the option.");
             }
+            if (from != null && (planned || force)) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--from applies only to the promotion of a cluster, not of a region",
+                        "Remove the option.");
+            }
             if (planned && failover.emergency) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
@@ -179,16 +193,14 @@ public final class ClustersCommand {
                 Promotion promotion = new Promotion(mesh, sessions, flags);
                 return force ? promotion.forced(request) : promotion.planned(request);
             }
-            flags.confirm("promote", id, mesh.streams());
-            mesh.mutate(
-                    sessions.primary(),
-                    ClusterServiceGrpc.getPromoteClusterMethod(),
-                    PromoteClusterRequest.newBuilder()
-                            .setId(id)
-                            .setChangeKind(failover.kind())
-                            .setExpectedFailoverEpoch(failover.expectedEpoch)
-                            .build(),
-                    flags);
+            new ClusterPromotion(mesh, sessions.primary(), flags)
+                    .run(
+                            PromoteClusterRequest.newBuilder()
+                                    .setId(id)
+                                    .setChangeKind(failover.kind())
+                                    .setExpectedFailoverEpoch(failover.expectedEpoch)
+                                    .build(),
+                            Texts.of(from).stream().distinct().toList());
         }
         return 0;
     }

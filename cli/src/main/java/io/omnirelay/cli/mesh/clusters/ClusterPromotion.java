@@ -1,0 +1,128 @@
+package io.omnirelay.cli.mesh.clusters;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterMutationResponse;
+import io.meshkit.v1.ClusterServiceGrpc;
+import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.DemoteClusterRequest;
+import io.meshkit.v1.ListClustersRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.PromoteClusterRequest;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.v1.TransactResponse;
+import io.meshkit.v1.TransactionServiceGrpc;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.mesh.tables.PolicyTexts;
+import io.omnirelay.cli.mesh.tables.Tables;
+import io.omnirelay.cli.output.Streams.Rows;
+import java.io.PrintStream;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Promotes a cluster, demotes the ones that it takes over from, and says where calls go afterwards. */
+record ClusterPromotion(MeshCommand mesh, Session session, MutationFlags flags) {
+
+    /** @param from the clusters to demote in the same revision */
+    void run(PromoteClusterRequest request, List<String> from) {
+        if (from.contains(request.getId())) {
+            throw OptionValues.invalid("--from", request.getId(), "a cluster other than the one to promote");
+        }
+        flags.confirm("promote", request.getId(), mesh.streams());
+        if (from.isEmpty()) {
+            var method = ClusterServiceGrpc.getPromoteClusterMethod();
+            ClusterMutationResponse response = session.call(method, request, flags.options());
+            mesh.shown(method, response);
+            explain(response.getCluster(), from, response.getResult());
+        } else {
+            handOver(request, from);
+        }
+    }
+
+    private void handOver(PromoteClusterRequest request, List<String> from) {
+        MutationOptions options = flags.options();
+        TransactRequest.Builder transaction = TransactRequest.newBuilder();
+        // The promotion comes first, because the last active cluster cannot be demoted.
+        transaction
+                .addOperationsBuilder()
+                .setPromoteCluster(request.toBuilder()
+                        .setOptions(MutationOptions.newBuilder().setIfMatch(options.getIfMatch())));
+        from.forEach(id -> transaction
+                .addOperationsBuilder()
+                .setDemoteCluster(DemoteClusterRequest.newBuilder().setId(id).setChangeKind(request.getChangeKind())));
+        TransactResponse response = session.call(
+                TransactionServiceGrpc.getTransactMethod(),
+                transaction.build(),
+                options.toBuilder().clearIfMatch().build());
+        MutationResult result = response.getResult();
+        List<Cluster> clusters = response.getRecordsList().stream()
+                .map(RegistryRecord::getCluster)
+                .toList();
+        mesh.print(response, () -> {
+            if (mesh.global().rows() != Rows.NAMES) {
+                mesh.text().println("cluster " + request.getId() + ": " + MeshCommand.outcome("changed", result));
+                PolicyTexts.requirements(result, mesh.streams());
+            }
+            if (result.getApprovalId().isEmpty()) {
+                Tables.CLUSTERS.print(clusters, mesh.streams());
+            }
+        });
+        if (!clusters.isEmpty()) {
+            explain(clusters.getFirst(), from, result);
+        }
+    }
+
+    /** Discovery prefers the active clusters with the highest priority, so a promotion alone may move no calls. */
+    private void explain(Cluster promoted, List<String> demoted, MutationResult result) {
+        if (!result.getApprovalId().isEmpty()) {
+            return;
+        }
+        PrintStream out = mesh.global().rows() == Rows.NAMES ? mesh.streams().err() : mesh.text();
+        String id = promoted.getId();
+        List<Cluster> rivals;
+        try {
+            rivals = activeClusters().stream()
+                    .filter(other -> !other.getId().equals(id) && !demoted.contains(other.getId()))
+                    .filter(other -> other.getPriority() >= promoted.getPriority())
+                    .toList();
+        } catch (RegistryException e) {
+            // The promotion has succeeded, so the command must not fail.
+            out.println("Failed to list the other clusters. To see where calls go: omnirelay mesh services resolve");
+            return;
+        }
+        String calls = result.getDryRun() ? "Calls would " : "Calls ";
+        if (rivals.isEmpty()) {
+            out.println(calls + "go to " + id + " for the services that have peers in it.");
+            return;
+        }
+        List<Cluster> higher = rivals.stream()
+                .filter(other -> other.getPriority() > promoted.getPriority())
+                .toList();
+        out.println(
+                higher.isEmpty()
+                        ? calls + "go to both " + id + " and " + ids(rivals, ", ")
+                                + ", which are active with the same priority."
+                        : calls + "still go to " + ids(higher, ", ") + " (active, with a higher priority than " + id
+                                + ") for the services that have peers there.");
+        out.println("To move them: omnirelay mesh clusters promote " + id + " --from " + ids(rivals, ","));
+    }
+
+    private List<Cluster> activeClusters() {
+        ListClustersRequest request = ListClustersRequest.newBuilder()
+                .addStates(ClusterState.CLUSTER_STATE_ACTIVE)
+                .build();
+        return session.client()
+                .pages(ClusterServiceGrpc.getListClustersMethod(), request, session.settings())
+                .records(Cluster.class)
+                .toList();
+    }
+
+    private static String ids(List<Cluster> clusters, String separator) {
+        return clusters.stream().map(Cluster::getId).collect(Collectors.joining(separator));
+    }
+}
