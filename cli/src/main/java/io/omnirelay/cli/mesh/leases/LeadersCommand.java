@@ -1,17 +1,11 @@
 package io.omnirelay.cli.mesh.leases;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.DeleteLeadershipRequest;
 import io.meshkit.v1.GetLeadershipRequest;
 import io.meshkit.v1.GetLeadershipResponse;
-import io.meshkit.v1.KeepAliveRequest;
-import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.LeadershipServiceGrpc;
-import io.meshkit.v1.LeaseServiceGrpc;
-import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.ListLeadershipsRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.ResignRequest;
@@ -139,20 +133,7 @@ public final class LeadersCommand {
     @IgnoredOptions("--consistency")
     @Command(description = "Sends one keep-alive for the lease of a leader, a waiting candidate or a peer.")
     int renew(@Parameters(paramLabel = "LEASE", description = "The lease's id.") long lease) {
-        return mesh.show(
-                LeaseServiceGrpc.getKeepAliveMethod(),
-                KeepAliveRequest.newBuilder().addIds(lease).build(),
-                response -> alive(lease, response));
-    }
-
-    private static com.google.protobuf.Message alive(long lease, KeepAliveResponse response) {
-        if (response.getLeasesCount() > 0 && response.getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {
-            throw RegistryException.of(
-                    ErrorCode.LEASE_EXPIRED,
-                    "lease " + lease + " has expired or was revoked",
-                    "Campaign or register again.");
-        }
-        return response.getLeasesCount() > 0 ? response.getLeases(0) : response;
+        return LeasesCommand.keepAlive(mesh, lease);
     }
 
     @Command(description = "Resigns the leadership of a scope, or leaves its queue.")

@@ -1,7 +1,13 @@
 package io.omnirelay.cli.mesh.leases;
 
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.v1.GetLeaseSummaryRequest;
+import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ReleaseExpiryGuardRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -44,6 +50,28 @@ public final class LeasesCommand {
                 LeaseServiceGrpc.getListLeasesMethod(),
                 ListLeasesRequest.newBuilder().addAllIds(ids).build(),
                 response -> response);
+    }
+
+    @Command(description = "Sends one keep-alive, which extends a lease to its full TTL.")
+    int renew(@Parameters(paramLabel = "LEASE", description = "The lease's id.") long lease) {
+        return keepAlive(mesh, lease);
+    }
+
+    static int keepAlive(MeshCommand mesh, long lease) {
+        return mesh.show(
+                LeaseServiceGrpc.getKeepAliveMethod(),
+                KeepAliveRequest.newBuilder().addIds(lease).build(),
+                response -> alive(lease, response));
+    }
+
+    private static Message alive(long lease, KeepAliveResponse response) {
+        if (response.getLeasesCount() > 0 && response.getLeases(0).getState() == LeaseState.LEASE_STATE_ENDED) {
+            throw RegistryException.of(
+                    ErrorCode.LEASE_EXPIRED,
+                    "lease " + lease + " has expired or was revoked",
+                    "Campaign or register again.");
+        }
+        return response.getLeasesCount() > 0 ? response.getLeases(0) : response;
     }
 
     @Command(

@@ -136,12 +136,17 @@ public final class PeersCommand {
                                     + " Default: no lease.")
                     @Nullable
                     String leaseTtl,
+            @Option(
+                            names = "--replace",
+                            description = "Replace the description of a peer that exists, for example after it has"
+                                    + " restarted at a new address.")
+                    boolean replace,
             @Mixin MutationFlags flags) {
         RegisterPeerRequest.Builder request = RegisterPeerRequest.newBuilder().setPeer(fields.peer(id, mesh.streams()));
         if (leaseTtl != null) {
             request.setLeaseTtl(Texts.duration("--lease-ttl", leaseTtl));
         }
-        return mesh.mutate(PeerServiceGrpc.getRegisterPeerMethod(), request.build(), flags);
+        return new Registration(mesh, request.build(), flags).run(replace);
     }
 
     @Command(description = "Updates the specified fields of a peer.")

@@ -1,0 +1,84 @@
+package io.omnirelay.cli.mesh.peers;
+
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.PeerLease;
+import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.RegisterPeerRequest;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.mesh.MutationFlags;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams.Rows;
+import java.math.BigDecimal;
+
+/** Carries out {@code mesh peers register}. */
+record Registration(MeshCommand mesh, RegisterPeerRequest request, MutationFlags flags) {
+
+    /** @param replace whether a record with another description is overwritten */
+    int run(boolean replace) {
+        if (replace && !flags.ifMatch.isEmpty()) {
+            throw OptionValues.invalid("--if-match", flags.ifMatch, "either --if-match or --replace");
+        }
+        try (Session session = mesh.session()) {
+            PeerMutationResponse response = replace ? replace(session) : register(session);
+            mesh.shown(PeerServiceGrpc.getRegisterPeerMethod(), response);
+            showLease(response);
+        }
+        return 0;
+    }
+
+    private PeerMutationResponse register(Session session) {
+        try {
+            return call(session, flags.options());
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.ALREADY_EXISTS) {
+                throw e;
+            }
+            throw new RegistryException(e.detail().toBuilder()
+                    .setHint("Add --replace to replace its description, or change single fields with peers update.")
+                    .build());
+        }
+    }
+
+    /** One call for a peer that has a record, as after a restart; a second one creates a missing record. */
+    private PeerMutationResponse replace(Session session) {
+        MutationOptions options = flags.options();
+        try {
+            return call(session, options.toBuilder().setIfMatch("*").build());
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.NOT_FOUND) {
+                throw e;
+            }
+        }
+        // The first request id is now tied to the first payload.
+        String requestId = options.getRequestId().isEmpty() ? "" : options.getRequestId() + ".new";
+        return call(session, options.toBuilder().setRequestId(requestId).build());
+    }
+
+    private PeerMutationResponse call(Session session, MutationOptions options) {
+        return session.call(PeerServiceGrpc.getRegisterPeerMethod(), request, options);
+    }
+
+    private void showLease(PeerMutationResponse response) {
+        MutationResult result = response.getResult();
+        boolean granted = request.hasLeaseTtl()
+                && !result.getDryRun()
+                && result.getApprovalId().isEmpty();
+        if (granted && mesh.global().format() == Format.TABLE && mesh.global().rows() != Rows.NAMES) {
+            PeerLease lease = response.getPeer().getLease();
+            String seconds = BigDecimal.valueOf(Durations.toMillis(lease.getTtl()), 3)
+                    .stripTrailingZeros()
+                    .toPlainString();
+            mesh.text()
+                    .println("Lease " + lease.getId() + " expires in " + seconds
+                            + "s unless you renew it: omnirelay mesh leases renew " + lease.getId());
+            mesh.text().println("To have it renewed for you, use omnirelay mesh run or omnirelay mesh agent.");
+        }
+    }
+}
