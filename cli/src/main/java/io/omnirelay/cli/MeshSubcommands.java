@@ -42,7 +42,10 @@ import io.omnirelay.cli.mesh.diagnostics.TransportCommand;
 import io.omnirelay.cli.mesh.experiments.ExperimentsCommand;
 import io.omnirelay.cli.mesh.leases.LeadersCommand;
 import io.omnirelay.cli.mesh.leases.LeasesCommand;
+import io.omnirelay.cli.mesh.leases.LockCommand;
+import io.omnirelay.cli.mesh.peers.AgentCommand;
 import io.omnirelay.cli.mesh.peers.PeersCommand;
+import io.omnirelay.cli.mesh.peers.RunCommand;
 import io.omnirelay.cli.mesh.peers.VersionsCommand;
 import io.omnirelay.cli.mesh.policies.ApprovalsCommand;
 import io.omnirelay.cli.mesh.policies.PoliciesCommand;
@@ -62,6 +65,8 @@ final class MeshSubcommands {
     static final List<Class<?>> COMMANDS = List.of(
             PeersCommand.class,
             ServicesCommand.class,
+            RunCommand.class,
+            AgentCommand.class,
             ClustersCommand.class,
             ReplicationCommand.class,
             ShardsCommand.class,
@@ -69,6 +74,7 @@ final class MeshSubcommands {
             ConfigCommand.class,
             VersionsCommand.class,
             LeadersCommand.class,
+            LockCommand.class,
             LeasesCommand.class,
             AccessCommand.class,
             BootstrapCommand.class,

@@ -33,6 +33,11 @@ public final class OptionValues {
         return duration;
     }
 
+    /** As {@link #duration}, but zero is allowed. */
+    public static Duration durationOrZero(String option, String text) {
+        return text.matches("0+(ms|s|m|h|d)?") ? Duration.ZERO : duration(option, text);
+    }
+
     /** @param wanted completes the hint "Specify …" */
     public static RegistryException missing(String option, String wanted) {
         return RegistryException.of(ErrorCode.INVALID_REQUEST, option + " is missing", "Specify " + wanted + ".");

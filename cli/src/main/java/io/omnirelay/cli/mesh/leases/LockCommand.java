@@ -1,0 +1,76 @@
+package io.omnirelay.cli.mesh.leases;
+
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.supervise.EventLog;
+import io.omnirelay.cli.ops.supervise.LockRun;
+import io.omnirelay.cli.ops.supervise.Signals;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh lock}. */
+@Command(
+        name = "lock",
+        description = "Runs a command while holding a lock, so that only one instance runs at a time.",
+        footer = {
+            "",
+            "The command gets the fencing token in OMNIRELAY_FENCING_TOKEN. If the lease cannot be renewed, the",
+            "command gets SIGTERM and then SIGKILL before the lease expires. The exit code is the command's, or",
+            "6 if the lock was not acquired or was lost."
+        })
+@IgnoredOptions({"--consistency", "--json", "--output"})
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class LockCommand implements Callable<Integer> {
+    /** A tenth of the TTL must be enough to kill the command. */
+    private static final Duration TTL_MIN = Duration.ofSeconds(3);
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Parameters(index = "0", paramLabel = "NAME", description = "The lock's name, which is a leadership scope.")
+    String name;
+
+    @Parameters(
+            index = "1..*",
+            arity = "1..*",
+            paramLabel = "COMMAND",
+            description = "The program and its arguments, after --.")
+    List<String> command;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "How long the lock stays taken if this machine fails: 3s to 24h. Default: 15s.")
+    String ttl = "15s";
+
+    @Option(
+            names = "--wait",
+            paramLabel = "TIME",
+            description = "How long to wait for the lock; 0 to fail if it is taken. Default: no limit.")
+    @Nullable
+    String wait;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        Duration leaseTtl = OptionValues.duration("--ttl", ttl);
+        if (leaseTtl.compareTo(TTL_MIN) < 0) {
+            throw OptionValues.invalid("--ttl", ttl, "3s to 24h");
+        }
+        Duration waitMax = wait == null ? null : OptionValues.durationOrZero("--wait", wait);
+        try (Session session = mesh.session()) {
+            LockRun run = new LockRun(session.client(), name, leaseTtl, waitMax, new EventLog(mesh.streams()));
+            try (Signals _ = new Signals(run::signal)) {
+                return run.run(command);
+            }
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.omnirelay.cli.mesh.peers;
+
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.supervise.EventLog;
+import io.omnirelay.cli.ops.supervise.ServiceAgent;
+import io.omnirelay.cli.ops.supervise.Signals;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh agent}. */
+@Command(
+        name = "agent",
+        description = "Keeps the services of a file registered as peers while they are healthy.",
+        footer = {
+            "",
+            "The agent runs until SIGTERM or Ctrl-C, and reloads the file when it changes. Example:",
+            "  services:",
+            "    - role: postgres",
+            "      endpoints: [{transport: tcp, address: \"10.0.0.7:5432\"}]",
+            "      checks: [\"command:pg_isready -q\"]"
+        })
+@IgnoredOptions({"--consistency", "--json", "--output"})
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class AgentCommand implements Callable<Integer> {
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Option(
+            names = {"-f", "--file"},
+            required = true,
+            paramLabel = "FILE",
+            description = "YAML or JSON file with the services and their checks.")
+    Path file;
+
+    @Mixin
+    DrainFlag drain;
+
+    @Option(
+            names = "--keep-registered",
+            description = "When stopping, leave the peers in discovery until their leases expire, so that the agent"
+                    + " can be restarted without a gap.")
+    boolean keepRegistered;
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Duration drainTime = drain.time();
+        try (Session session = mesh.session();
+                ServiceAgent agent = new ServiceAgent(session.client(), file, new EventLog(mesh.streams()));
+                Signals _ = new Signals(agent::signal)) {
+            agent.run();
+            if (!keepRegistered) {
+                agent.leave(drainTime);
+            }
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,19 @@
+package io.omnirelay.cli.mesh.peers;
+
+import io.omnirelay.cli.common.OptionValues;
+import java.time.Duration;
+import picocli.CommandLine.Option;
+
+/** The drain time of {@code mesh run} and {@code mesh agent}. */
+final class DrainFlag {
+    @Option(
+            names = "--drain",
+            paramLabel = "TIME",
+            description = "When stopping, how long to wait after leaving discovery, so that clients notice; 0 for no"
+                    + " wait. Default: 7s, which exceeds the TTL of DNS answers.")
+    String drain = "7s";
+
+    Duration time() {
+        return OptionValues.durationOrZero("--drain", drain);
+    }
+}

@@ -1,0 +1,161 @@
+package io.omnirelay.cli.mesh.peers;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ProbeSpec;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.mesh.MeshCommand;
+import io.omnirelay.cli.ops.supervise.EventLog;
+import io.omnirelay.cli.ops.supervise.HealthChecks;
+import io.omnirelay.cli.ops.supervise.LocalService;
+import io.omnirelay.cli.ops.supervise.ServiceRun;
+import io.omnirelay.cli.ops.supervise.Signals;
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay mesh run}. */
+@Command(
+        name = "run",
+        description = "Runs a command, and keeps it registered as a peer while it is healthy.",
+        footer = {
+            "",
+            "On SIGTERM or SIGINT, the peer leaves discovery, and the command gets the signal after --drain.",
+            "The exit code is the command's. Example:",
+            "  omnirelay mesh run --role web --endpoint http=10.0.0.7:8080 \\",
+            "      --check http://localhost:8080/health -- python3 app.py"
+        })
+@IgnoredOptions({"--consistency", "--json", "--output"})
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+public final class RunCommand implements Callable<Integer> {
+    private static final List<String> STOP_SIGNALS = List.of("TERM", "INT", "QUIT", "HUP", "USR1", "USR2", "WINCH");
+
+    @ParentCommand
+    MeshCommand mesh;
+
+    @Parameters(paramLabel = "COMMAND", arity = "1..*", description = "The program and its arguments, after --.")
+    List<String> command;
+
+    @Option(names = "--id", paramLabel = "ID", description = "The peer's id. Default: the role and the first address.")
+    String id = "";
+
+    @Mixin
+    PeerFields fields;
+
+    @Option(
+            names = "--check",
+            paramLabel = "CHECK",
+            description =
+                    "A health check: " + HealthChecks.FORMS + ". Repeatable. Default: a TCP check of each endpoint.")
+    @Nullable
+    List<String> checks;
+
+    @Option(names = "--check-interval", paramLabel = "TIME", description = "Time between checks. Default: 2s.")
+    @Nullable
+    String interval;
+
+    @Option(names = "--check-timeout", paramLabel = "TIME", description = "A slower check has failed. Default: 2s.")
+    @Nullable
+    String timeout;
+
+    @Option(
+            names = "--check-failures",
+            paramLabel = "N",
+            description = "How many consecutive failures take the peer out of discovery. Default: 1.")
+    @Nullable
+    Integer failures;
+
+    @Option(
+            names = "--check-ca",
+            paramLabel = "FILE",
+            description = "The CA certificates for https and grpcs checks. Default: those of the Java runtime.")
+    @Nullable
+    String ca;
+
+    @Option(
+            names = "--lease-ttl",
+            paramLabel = "TIME",
+            description = "How long the peer stays in discovery if this machine fails. Default: "
+                    + LocalService.LEASE_TTL_DEFAULT + ".")
+    String leaseTtl = LocalService.LEASE_TTL_DEFAULT;
+
+    @Mixin
+    DrainFlag drain;
+
+    @Option(
+            names = "--stop-signal",
+            paramLabel = "SIGNAL",
+            description = "The signal that stops the command, for example QUIT. Default: the one received.")
+    @Nullable
+    String stopSignal;
+
+    @Option(
+            names = "--stop-timeout",
+            paramLabel = "TIME",
+            description = "How long the command may take to stop before it is killed. Default: 20s.")
+    String stopTimeout = "20s";
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        LocalService service = service();
+        ServiceRun.Stopping stopping =
+                new ServiceRun.Stopping(drain.time(), signal(), OptionValues.duration("--stop-timeout", stopTimeout));
+        try (Session session = mesh.session()) {
+            ServiceRun run = new ServiceRun(session.client(), service, stopping, new EventLog(mesh.streams()));
+            try (Signals _ = new Signals(run::signal)) {
+                return run.run(command);
+            }
+        }
+    }
+
+    private LocalService service() {
+        ProbeSpec.Builder timing = ProbeSpec.newBuilder();
+        if (interval != null) {
+            timing.setInterval(Texts.duration("--check-interval", interval));
+        }
+        if (timeout != null) {
+            timing.setTimeout(Texts.duration("--check-timeout", timeout));
+        }
+        if (failures != null) {
+            timing.setFailures(failures);
+        }
+        try {
+            return LocalService.of(
+                    fields.peer(id, mesh.streams()),
+                    OptionValues.duration("--lease-ttl", leaseTtl),
+                    Texts.of(checks).stream().map(this::check).toList(),
+                    timing.build());
+        } catch (IllegalArgumentException e) {
+            throw RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "See omnirelay mesh run --help", e);
+        }
+    }
+
+    private ProbeSpec check(String text) {
+        ProbeSpec check = HealthChecks.parse(text);
+        return ca != null && check.containsParams("url")
+                ? check.toBuilder().putParams("ca", ca).build()
+                : check;
+    }
+
+    private @Nullable String signal() {
+        if (stopSignal == null) {
+            return null;
+        }
+        String name = stopSignal.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
+        if (!STOP_SIGNALS.contains(name)) {
+            throw OptionValues.invalid("--stop-signal", stopSignal, "one of " + String.join(", ", STOP_SIGNALS));
+        }
+        return name;
+    }
+}

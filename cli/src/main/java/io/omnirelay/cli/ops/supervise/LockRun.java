@@ -1,0 +1,192 @@
+package io.omnirelay.cli.ops.supervise;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.LeadershipHandle;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.CampaignRequest;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a command while this process leads a scope.
+ *
+ * <p>The lease is renewed after a third of its TTL. If only a third remains, the command gets SIGTERM, and if only a
+ * tenth remains, SIGKILL. The leadership is given up only after all the command's processes have ended.
+ */
+public final class LockRun {
+    private static final long POLL_MS = 50;
+    private static final long RETRY_MS = 500;
+    private static final int HOST_CHARS_MAX = 80;
+
+    private final MeshKitClient client;
+    private final String scope;
+    private final Duration ttl;
+    private final @Nullable Duration wait;
+    private final Consumer<String> log;
+    private final String candidate = candidateId();
+    private final BlockingQueue<String> signals = new LinkedBlockingQueue<>();
+    private final long startNanos = System.nanoTime();
+    private @Nullable String stopRequest;
+
+    /** @param wait how long to wait for the lock; null: without a limit */
+    public LockRun(MeshKitClient client, String scope, Duration ttl, @Nullable Duration wait, Consumer<String> log) {
+        this.client = client;
+        this.scope = scope;
+        this.ttl = ttl;
+        this.wait = wait;
+        this.log = log;
+    }
+
+    /** Unique, because a campaign under the leader's own id would take the lock from it. */
+    private static String candidateId() {
+        String host;
+        try {
+            host = InetAddress.getLocalHost().getHostName().replaceAll("[^A-Za-z0-9.-]", "");
+        } catch (UnknownHostException e) {
+            host = "unknown";
+        }
+        return "lock-" + host.substring(0, Math.min(host.length(), HOST_CHARS_MAX)) + "-"
+                + ProcessHandle.current().pid() + "-"
+                + UUID.randomUUID().toString().substring(0, 8);
+    }
+
+    /** Takes a signal that this process has received. Thread: any. */
+    public void signal(String name) {
+        signals.add(name);
+    }
+
+    /**
+     * @return the command's exit code
+     * @throws RegistryException PRECONDITION_FAILED if the lock stays taken; LEASE_EXPIRED if the command was stopped
+     */
+    public int run(List<String> command) throws IOException, InterruptedException {
+        ProcessGroup.requireProgram(command);
+        for (boolean first = true; stopRequest == null; first = false) {
+            try (LeadershipHandle handle = campaign(first)) {
+                if (handle != null && awaitElection(handle)) {
+                    return hold(handle, command);
+                }
+            }
+            pause(RETRY_MS);
+        }
+        return Signals.exitCode(stopRequest);
+    }
+
+    /** @return null if the registry has become unavailable while this process was waiting */
+    private @Nullable LeadershipHandle campaign(boolean first) {
+        try {
+            return client.leadership(scope)
+                    .campaign(
+                            CampaignRequest.newBuilder()
+                                    .setCandidateId(candidate)
+                                    .setKind("lock")
+                                    .setQueue(!Duration.ZERO.equals(wait)),
+                            ttl,
+                            reason -> {});
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.PRECONDITION_FAILED && Duration.ZERO.equals(wait)) {
+                throw taken(e.detail().getMessage());
+            }
+            if (e.code() == ErrorCode.FORBIDDEN) {
+                throw new RegistryException(e.detail().toBuilder()
+                        .setHint("An administrator can allow locks: omnirelay mesh access bindings grant --principal"
+                                + " NAME --role mesh.operate --verb Campaign,KeepAlive,Resign,WatchLeaderships")
+                        .build());
+            }
+            if (first || !e.code().retryable() || hasWaitedEnough()) {
+                throw e;
+            }
+            return null;
+        }
+    }
+
+    /** @return false if the candidacy was lost, or a signal asks to stop */
+    private boolean awaitElection(LeadershipHandle handle) throws InterruptedException {
+        if (!handle.elected().isDone()) {
+            log.accept("waiting for lock " + scope);
+        }
+        pause(0);
+        while (stopRequest == null && handle.lease().isGood()) {
+            if (handle.isLeader() && !remainsAtMost(handle, 2)) {
+                return true;
+            }
+            if (!handle.elected().isDone() && hasWaitedEnough()) {
+                throw taken("another process still holds lock " + scope);
+            }
+            pause(POLL_MS);
+        }
+        return false;
+    }
+
+    private boolean hasWaitedEnough() {
+        return wait != null && System.nanoTime() - startNanos >= wait.toNanos();
+    }
+
+    private RegistryException taken(String message) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                message,
+                "The command was not run. To see the holder: omnirelay mesh leaders status " + scope);
+    }
+
+    /** Without a command to forward it to, a hang-up ends the wait too. */
+    private void pause(long millis) throws InterruptedException {
+        String signal = stopRequest == null ? signals.poll(millis, TimeUnit.MILLISECONDS) : null;
+        if (signal != null && (Signals.asksToStop(signal) || signal.equals("HUP"))) {
+            stopRequest = signal;
+        }
+    }
+
+    private int hold(LeadershipHandle handle, List<String> command) throws IOException, InterruptedException {
+        Map<String, String> environment = Map.of(
+                "OMNIRELAY_FENCING_SCOPE", scope, "OMNIRELAY_FENCING_TOKEN", Long.toString(handle.fencingToken()));
+        try (ProcessGroup group = ProcessGroup.start(command, environment, Duration.ZERO)) {
+            while (!group.hasExited() && !remainsAtMost(handle, 3)) {
+                forwardSignal(group);
+            }
+            boolean lost = !group.hasExited();
+            // This also stops the processes that an exited command has left behind.
+            if (group.isRunning()) {
+                group.signalAll("TERM");
+            }
+            long end = System.nanoTime() + ttl.toNanos();
+            while (group.isRunning() && !remainsAtMost(handle, 10) && System.nanoTime() - end < 0) {
+                forwardSignal(group);
+            }
+            int exitCode = group.kill();
+            if (lost) {
+                throw RegistryException.of(
+                        ErrorCode.LEASE_EXPIRED,
+                        "the command was stopped, because the lease of lock " + scope
+                                + " was revoked or could not be renewed",
+                        "Check the quorum with omnirelay quorum status. A longer --ttl outlasts longer outages.");
+            }
+            return exitCode;
+        }
+    }
+
+    private void forwardSignal(ProcessGroup group) throws InterruptedException {
+        String signal = signals.poll(POLL_MS, TimeUnit.MILLISECONDS);
+        if (signal != null && Signals.asksToStop(signal)) {
+            group.signalAll(signal);
+        } else if (signal != null) {
+            group.forward(signal);
+        }
+    }
+
+    /** Whether at most 1/divisor of the TTL is certain to remain. */
+    private boolean remainsAtMost(LeadershipHandle handle, int divisor) {
+        return handle.lease().remaining().compareTo(ttl.dividedBy(divisor)) <= 0;
+    }
+}

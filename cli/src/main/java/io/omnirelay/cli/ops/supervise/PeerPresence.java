@@ -1,0 +1,192 @@
+package io.omnirelay.cli.ops.supervise;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.ServiceRegistration;
+import io.meshkit.v1.GetPeerRequest;
+import io.meshkit.v1.LeavePeerRequest;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.PeerStatus;
+import io.omnirelay.cli.output.Names;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Puts one peer into discovery and takes it out again. The peer leaves instead of being cordoned, because a service's
+ * credential cannot cordon, and because a passing check must not undo an operator's cordon. Thread: one.
+ */
+final class PeerPresence {
+    private static final Duration CALL_WITHIN = Duration.ofSeconds(2);
+
+    private final MeshKitClient client;
+    private final CallSettings briefly;
+    private final String id;
+    private final Consumer<String> log;
+    private @Nullable Attempt current;
+
+    /** A registration that was closed, but whose lease the registry may still have. */
+    private @Nullable Attempt leaving;
+
+    private long leaveByNanos;
+    private OptionalLong leftAtNanos = OptionalLong.empty();
+
+    PeerPresence(MeshKitClient client, String id, Consumer<String> log) {
+        this.client = client;
+        this.briefly = client.settings().withDeadline(CALL_WITHIN);
+        this.id = id;
+        this.log = log;
+    }
+
+    /** Registers the service, or updates its description. To be repeated, so that it can take a released id back. */
+    void advertise(LocalService service) throws InterruptedException {
+        leaving = null;
+        Attempt former = current;
+        if (former == null) {
+            current = new Attempt(service);
+        } else if (former.registration.state() == ServiceRegistration.State.REPLACED) {
+            if (isUnused()) {
+                former.close();
+                current = new Attempt(service);
+            }
+        } else if (!former.service.leaseTtl().equals(service.leaseTtl())) {
+            // The new lease comes first, so that the peer stays in discovery.
+            former.closed = true;
+            Attempt next = new Attempt(service);
+            current = next;
+            next.registration.awaitRegistered(CALL_WITHIN);
+            former.close();
+        } else if (!former.service.peer().equals(service.peer())) {
+            former.service = service;
+            former.registration.update(service.peer());
+        }
+    }
+
+    private boolean isUnused() {
+        try {
+            return record().getStatus() != PeerStatus.PEER_STATUS_ALIVE;
+        } catch (RegistryException e) {
+            return e.code() == ErrorCode.NOT_FOUND;
+        }
+    }
+
+    /** Takes the peer out of discovery. @return false if the registry did not confirm it; then call it again */
+    boolean withdraw() {
+        Attempt former = current;
+        if (former != null) {
+            current = null;
+            former.close();
+            leaving = former.leaseId == 0 ? null : former;
+            leaveByNanos = System.nanoTime() + former.service.leaseTtl().toNanos();
+        }
+        Attempt unconfirmed = leaving;
+        if (unconfirmed == null) {
+            return true;
+        }
+        try {
+            leave(unconfirmed.leaseId);
+            log.accept("removed from discovery");
+        } catch (RegistryException e) {
+            if (e.code().retryable() && System.nanoTime() - leaveByNanos < 0) {
+                return false;
+            }
+            log.accept("failed to leave, so the lease will expire instead: "
+                    + e.detail().getMessage());
+        }
+        leaving = null;
+        leftAtNanos = OptionalLong.of(System.nanoTime());
+        return true;
+    }
+
+    /** Closing a registration tries to leave for only a second, which an election can outlast. */
+    private void leave(long leaseId) {
+        try {
+            if (record().getLease().getId() == leaseId) {
+                client.call(
+                        PeerServiceGrpc.getLeavePeerMethod(),
+                        LeavePeerRequest.newBuilder()
+                                .setId(id)
+                                .setLeaseId(leaseId)
+                                .setOptions(MutationOptions.newBuilder().setReason("service stopped or unhealthy"))
+                                .build(),
+                        briefly);
+            }
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.NOT_FOUND && e.code() != ErrorCode.LEASE_EXPIRED) {
+                throw e;
+            }
+        }
+    }
+
+    /** When the peer last left discovery, by {@link System#nanoTime}; empty if it never did. */
+    OptionalLong leftAtNanos() {
+        return leftAtNanos;
+    }
+
+    private Peer record() {
+        return client.call(
+                        PeerServiceGrpc.getGetPeerMethod(),
+                        GetPeerRequest.newBuilder().setId(id).build(),
+                        briefly)
+                .getPeer();
+    }
+
+    /** One registration, and the log of its events. */
+    private final class Attempt implements ServiceRegistration.Listener {
+        final ServiceRegistration registration;
+        LocalService service;
+        volatile long leaseId;
+        volatile boolean closed;
+        private @Nullable ErrorCode lastFailure;
+
+        Attempt(LocalService service) {
+            this.service = service;
+            this.registration = ServiceRegistration.start(client, service.peer(), service.leaseTtl(), this);
+        }
+
+        void close() {
+            closed = true;
+            registration.close();
+        }
+
+        @Override
+        public void registered(Peer record) {
+            leaseId = record.getLease().getId();
+            lastFailure = null;
+            boolean active = record.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE;
+            report("registered as " + record.getRole() + " with lease " + leaseId
+                    + (active ? "" : "; it gets no calls while it is " + Names.of(record.getAdminState())));
+        }
+
+        @Override
+        public void lost(String reason) {
+            report(reason);
+        }
+
+        @Override
+        public void replaced(Peer by) {
+            report("another process has registered with this id; waiting until it leaves");
+        }
+
+        @Override
+        public void failed(RegistryException why, boolean last) {
+            if (why.code() != lastFailure) {
+                report("failed to register" + (last ? ": " : "; will retry: ")
+                        + why.detail().getMessage());
+            }
+            lastFailure = why.code();
+        }
+
+        private void report(String event) {
+            if (!closed) {
+                log.accept(event);
+            }
+        }
+    }
+}

@@ -1,0 +1,144 @@
+package io.omnirelay.cli.ops.supervise;
+
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.probes.ProbeScheduler;
+import io.meshkit.v1.ProbeResult;
+import io.meshkit.v1.ProbeState;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the checks of one service, and keeps it in discovery exactly while they all pass. It has a thread of its own, so
+ * a slow registry delays neither the checks nor other services. Thread-safe.
+ */
+final class ServiceMonitor implements AutoCloseable {
+    private static final long ROUND_MS = 5_000;
+    private static final long RETRY_MS = 200;
+
+    /** Outlasts an election, but does not let an outage of the registry block a shutdown. */
+    private static final Duration LEAVE_WITHIN = Duration.ofSeconds(10);
+
+    private final Consumer<String> log;
+    private final PeerPresence presence;
+    private final Semaphore changed = new Semaphore(0);
+    private final CompletableFuture<OptionalLong> left = new CompletableFuture<>();
+    private final Thread thread;
+    private volatile LocalService wanted;
+    private volatile boolean stopping;
+    private boolean failing;
+
+    private ServiceMonitor(MeshKitClient client, LocalService service, Consumer<String> log) {
+        this.log = line -> log.accept(service.id() + ": " + line);
+        this.presence = new PeerPresence(client, service.id(), this.log);
+        this.wanted = service;
+        this.thread = Thread.ofVirtual().name("monitor-" + service.id()).unstarted(this::run);
+    }
+
+    static ServiceMonitor start(MeshKitClient client, LocalService service, Consumer<String> log) {
+        ServiceMonitor monitor = new ServiceMonitor(client, service, log);
+        monitor.thread.start();
+        return monitor;
+    }
+
+    /** If the checks differ too, the new description is registered only after they have passed. */
+    void update(LocalService service) {
+        wanted = service;
+        changed.release();
+    }
+
+    /**
+     * Takes the service out of discovery for good.
+     *
+     * @return completes when it has been out for the drain time; at once if it never was in discovery
+     */
+    CompletableFuture<Void> stop(Duration drain) {
+        stopping = true;
+        changed.release();
+        return left.thenCompose(leftAt -> {
+            long waitNanos = leftAt.isEmpty() ? 0 : drain.toNanos() - (System.nanoTime() - leftAt.getAsLong());
+            return waitNanos <= 0
+                    ? CompletableFuture.<Void>completedFuture(null)
+                    : new CompletableFuture<Void>().completeOnTimeout(null, waitNanos, TimeUnit.NANOSECONDS);
+        });
+    }
+
+    /** Stops checking, without leaving. */
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+
+    private void run() {
+        try {
+            while (!stopping) {
+                monitor(wanted);
+            }
+            long end = System.nanoTime() + LEAVE_WITHIN.toNanos();
+            while (!presence.withdraw()) {
+                if (System.nanoTime() - end >= 0) {
+                    log.accept("failed to leave, because the registry is unavailable; the lease will expire instead");
+                    break;
+                }
+                Thread.sleep(RETRY_MS);
+            }
+        } catch (InterruptedException e) {
+            // Closed.
+        } catch (RuntimeException e) {
+            if (!thread.isInterrupted()) {
+                log.accept("monitoring has stopped: " + e);
+            }
+        } finally {
+            left.complete(presence.leftAtNanos());
+        }
+    }
+
+    /** Returns when the checks have changed, or the monitor stops. */
+    private void monitor(LocalService first) throws InterruptedException {
+        try (ProbeScheduler scheduler = ProbeScheduler.start(first.id())) {
+            scheduler.listen(result -> {
+                if (result.getChanged() || (result.getOk() && result.getRuns() == result.getFailedRuns() + 1)) {
+                    changed.release();
+                }
+            });
+            scheduler.configure(HealthChecks.plan(first.checks()));
+            // The scheduler would start each check at a random time within its interval.
+            scheduler.latest().forEach(check -> scheduler.run(check.getProbe()));
+            for (LocalService service = first; !stopping && service.checks().equals(first.checks()); service = wanted) {
+                boolean done = reconcile(service, scheduler.latest());
+                if (changed.tryAcquire(done ? ROUND_MS : RETRY_MS, TimeUnit.MILLISECONDS)) {
+                    changed.drainPermits();
+                }
+            }
+        }
+    }
+
+    /** @return false if it must be repeated soon */
+    private boolean reconcile(LocalService service, List<ProbeResult> results) throws InterruptedException {
+        ProbeResult failed = firstFailing(results);
+        if (failed != null) {
+            if (!failing) {
+                log.accept("check " + failed.getProbe() + " is failing: " + failed.getMessage());
+            }
+            failing = true;
+            return presence.withdraw();
+        }
+        if (results.stream().allMatch(result -> result.getState() == ProbeState.PROBE_STATE_HEALTHY)) {
+            failing = false;
+            presence.advertise(service);
+        }
+        return true;
+    }
+
+    private static @Nullable ProbeResult firstFailing(List<ProbeResult> results) {
+        return results.stream()
+                .filter(result -> result.getState() == ProbeState.PROBE_STATE_FAILING)
+                .findFirst()
+                .orElse(null);
+    }
+}

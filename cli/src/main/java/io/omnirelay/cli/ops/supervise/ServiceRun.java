@@ -1,0 +1,116 @@
+package io.omnirelay.cli.ops.supervise;
+
+import io.meshkit.client.MeshKitClient;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a command as a service. A request to stop first takes the service out of discovery, then waits until clients
+ * have noticed, and only then signals the command. Each further request to stop skips one wait.
+ */
+public final class ServiceRun {
+    /** Not a signal: it only makes the waiting thread look at the state again. */
+    private static final String WAKE = "";
+
+    private static final long POLL_MS = 50;
+
+    /** Short, because a service manager restarts a crashed command only after this process has exited. */
+    private static final long LEAVE_AFTER_EXIT_SECONDS = 5;
+
+    private final MeshKitClient client;
+    private final LocalService service;
+    private final Stopping stopping;
+    private final Consumer<String> log;
+    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+
+    /**
+     * @param drain   from leaving discovery until the command is signalled
+     * @param signal  null: the one that this process received
+     * @param timeout from the signal until the command is killed
+     */
+    public record Stopping(Duration drain, @Nullable String signal, Duration timeout) {}
+
+    public ServiceRun(MeshKitClient client, LocalService service, Stopping stopping, Consumer<String> log) {
+        this.client = client;
+        this.service = service;
+        this.stopping = stopping;
+        this.log = log;
+    }
+
+    /** Takes a signal that this process has received. Thread: any. */
+    public void signal(String name) {
+        events.add(name);
+    }
+
+    /** @return the command's exit code */
+    public int run(List<String> command) throws IOException, InterruptedException {
+        ProcessGroup.requireProgram(command);
+        LocalService.verify(List.of(service), client, log);
+        for (String early = events.poll(); early != null; early = events.poll()) {
+            if (Signals.asksToStop(early)) {
+                return Signals.exitCode(early);
+            }
+        }
+        try (ProcessGroup group =
+                        ProcessGroup.start(command, Map.of("OMNIRELAY_PEER_ID", service.id()), stopping.timeout());
+                ServiceMonitor monitor = ServiceMonitor.start(client, service, log)) {
+            group.onExit(() -> events.add(WAKE));
+            String request = awaitStopRequest(group, new CompletableFuture<>());
+            if (request != null) {
+                log.accept("received SIG" + request + "; draining before the command is stopped");
+                CompletableFuture<Void> drained = monitor.stop(stopping.drain());
+                var unused = drained.thenRun(() -> events.add(WAKE));
+                awaitStopRequest(group, drained);
+            }
+            CompletableFuture<Void> left = monitor.stop(Duration.ZERO);
+            String signal = stopping.signal();
+            int exitCode = stop(group, signal != null ? signal : request != null ? request : "TERM");
+            left.completeOnTimeout(null, LEAVE_AFTER_EXIT_SECONDS, TimeUnit.SECONDS)
+                    .join();
+            log.accept("the command exited with code " + exitCode);
+            return exitCode;
+        }
+    }
+
+    /** Forwards other signals meanwhile. @return the signal; null if the command exited or the future completed first */
+    private @Nullable String awaitStopRequest(ProcessGroup group, CompletableFuture<Void> until)
+            throws InterruptedException {
+        while (!group.hasExited() && !until.isDone()) {
+            String event = events.take();
+            if (Signals.asksToStop(event)) {
+                return event;
+            }
+            if (!event.equals(WAKE)) {
+                group.forward(event);
+            }
+        }
+        return null;
+    }
+
+    /** Also stops the processes that an exited command has left behind. */
+    private int stop(ProcessGroup group, String signal) throws InterruptedException {
+        if (group.isRunning()) {
+            group.signalAll(signal);
+        }
+        long end = System.nanoTime() + stopping.timeout().toNanos();
+        while (group.isRunning()) {
+            String event = events.poll(POLL_MS, TimeUnit.MILLISECONDS);
+            if (System.nanoTime() - end >= 0 || (event != null && Signals.asksToStop(event))) {
+                log.accept("the command has not stopped after SIG" + signal + "; killing it");
+                break;
+            }
+            if (event != null && !event.equals(WAKE)) {
+                group.forward(event);
+            }
+        }
+        return group.kill();
+    }
+}

@@ -1,0 +1,127 @@
+package io.omnirelay.cli.ops.supervise;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.ProbeSpec;
+import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.file.Faults;
+import io.omnirelay.cli.file.MessageReader;
+import io.omnirelay.cli.file.YamlText;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.yaml.snakeyaml.nodes.MappingNode;
+import org.yaml.snakeyaml.nodes.Node;
+import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
+import org.yaml.snakeyaml.nodes.SequenceNode;
+
+/** Reads the agent's file. A service has the fields of a peer, and also {@code leaseTtl} and {@code checks}. */
+final class ServicesFile {
+    private final Faults faults;
+
+    private ServicesFile(Faults faults) {
+        this.faults = faults;
+    }
+
+    /** @throws RegistryException INVALID_REQUEST, with the line and column of each error */
+    static List<LocalService> parse(String file, String text) {
+        Faults faults = new Faults(file);
+        List<LocalService> services = new ServicesFile(faults).services(YamlText.parse(file, text));
+        faults.throwIfAny();
+        return services;
+    }
+
+    private List<LocalService> services(Node root) {
+        if (!(root instanceof MappingNode mapping)
+                || mapping.getValue().size() != 1
+                || !key(mapping.getValue().getFirst()).equals("services")) {
+            faults.add(root, "", "the file must have exactly one field, the list 'services'");
+            return List.of();
+        }
+        Map<String, LocalService> services = new LinkedHashMap<>();
+        List<Node> items = items(mapping.getValue().getFirst().getValueNode(), "services");
+        for (int i = 0; i < items.size(); i++) {
+            Node item = items.get(i);
+            String path = "services[" + i + "]";
+            service(item, path).ifPresent(service -> {
+                if (services.put(service.id(), service) != null) {
+                    faults.add(item, path, "another service also has the id " + service.id());
+                }
+            });
+        }
+        return List.copyOf(services.values());
+    }
+
+    private Optional<LocalService> service(Node node, String path) {
+        if (!(node instanceof MappingNode mapping)) {
+            faults.add(node, path, "must be a mapping of fields");
+            return Optional.empty();
+        }
+        Duration leaseTtl = OptionValues.duration("leaseTtl", LocalService.LEASE_TTL_DEFAULT);
+        List<ProbeSpec> checks = new ArrayList<>();
+        List<NodeTuple> ofPeer = new ArrayList<>();
+        for (NodeTuple field : mapping.getValue()) {
+            Node value = field.getValueNode();
+            switch (key(field)) {
+                case "leaseTtl" -> {
+                    try {
+                        leaseTtl = OptionValues.duration("leaseTtl", text(value));
+                    } catch (RegistryException e) {
+                        faults.add(value, path + ".leaseTtl", "must be a duration such as 15s");
+                    }
+                }
+                case "checks" ->
+                    items(value, path + ".checks")
+                            .forEach(item -> checks.add(check(item, path + ".checks[" + checks.size() + "]")));
+                case "check" -> faults.add(field.getKeyNode(), path + ".check", "unknown field; did you mean checks?");
+                default -> ofPeer.add(field);
+            }
+        }
+        Peer.Builder peer = Peer.newBuilder();
+        new MessageReader(faults).read(new MappingNode(mapping.getTag(), ofPeer, mapping.getFlowStyle()), path, peer);
+        if (!faults.isEmpty()) {
+            // What was not understood would only cause further errors.
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(LocalService.of(peer.build(), leaseTtl, checks, ProbeSpec.getDefaultInstance()));
+        } catch (IllegalArgumentException e) {
+            faults.add(node, path, String.valueOf(e.getMessage()));
+            return Optional.empty();
+        }
+    }
+
+    private ProbeSpec check(Node node, String path) {
+        ProbeSpec.Builder check = ProbeSpec.newBuilder();
+        if (node instanceof ScalarNode shortForm) {
+            try {
+                return HealthChecks.parse(shortForm.getValue());
+            } catch (IllegalArgumentException e) {
+                faults.add(node, path, String.valueOf(e.getMessage()));
+            }
+        } else {
+            new MessageReader(faults).read(node, path, check);
+        }
+        return check.build();
+    }
+
+    private List<Node> items(Node node, String path) {
+        if (node instanceof SequenceNode list) {
+            return list.getValue();
+        }
+        faults.add(node, path, "must be a list");
+        return List.of();
+    }
+
+    private static String key(NodeTuple field) {
+        return text(field.getKeyNode());
+    }
+
+    private static String text(Node node) {
+        return node instanceof ScalarNode scalar ? scalar.getValue() : "";
+    }
+}
