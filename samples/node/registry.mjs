@@ -1,0 +1,116 @@
+// A client for the registry's REST API that needs only Node's standard library.
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { request } from 'node:https';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+const ATTEMPT_MS = 2_000;
+const CALL_MS = 10_000;
+
+export class RegistryError extends Error {
+  constructor(code, message) {
+    super(`${code}: ${message}`);
+    this.code = code;
+  }
+}
+
+/** Sends each call to the node that answered last, and tries the others if that one fails. */
+export class Registry {
+  #context;
+  #nodes;
+  #ca;
+  #current = 0;
+  #known = new Map();
+
+  /** @param context the directory that `omnirelay mesh access grant` wrote */
+  constructor(context) {
+    this.#context = context;
+    const listed = readFileSync(join(context, 'client.yaml'), 'utf8').matchAll(/host: "([^"]+)", httpsPort: (\d+)/g);
+    this.#nodes = [...listed].map(([, host, port]) => ({ host, port }));
+    this.#ca = readFileSync(join(context, 'ca.pem'));
+  }
+
+  async call(method, path, body, extraHeaders = {}) {
+    const headers = {
+      // The token is read for each call, so that it can be rotated.
+      Authorization: `Bearer ${(await readFile(join(this.#context, 'token'), 'utf8')).trim()}`,
+      'Content-Type': 'application/json',
+      // All attempts have the same key, so a mutation is applied at most once.
+      'Idempotency-Key': randomUUID(),
+      ...extraHeaders,
+    };
+    const deadline = performance.now() + CALL_MS;
+    for (;;) {
+      const node = this.#current;
+      const { status, answer } = await this.#send(this.#nodes[node], method, path, body, headers)
+        .catch((cause) => ({ status: 503, answer: { code: 'UNREACHABLE', detail: cause.message } }));
+      if (status < 300) return answer;
+      if (![429, 503, 504].includes(status) || performance.now() > deadline) {
+        throw new RegistryError(answer.code ?? status, answer.detail);
+      }
+      this.#current = (node + 1) % this.#nodes.length;
+      await sleep(200);
+    }
+  }
+
+  async #send(node, method, path, body, headers) {
+    const signal = AbortSignal.timeout(ATTEMPT_MS);
+    const response = await new Promise((resolve, reject) => {
+      request({ ...node, method, path: `/meshkit${path}`, headers, ca: this.#ca, signal }, resolve)
+        .on('error', reject)
+        .end(body && JSON.stringify(body));
+    });
+    return { status: response.statusCode, answer: await json(response) };
+  }
+
+  /** Returns the addresses to call. While the registry is unavailable, these are the last known ones. */
+  async resolve(service) {
+    try {
+      const { endpoints } = await this.call('GET', `/services/${service}/endpoints`);
+      this.#known.set(service, endpoints.filter((one) => !one.leftOut && one.priority === 0).map((one) => one.address));
+    } catch (error) {
+      if (!this.#known.has(service)) throw error;
+      console.warn(`using the last known addresses of ${service}: ${error.message}`);
+    }
+    return this.#known.get(service);
+  }
+}
+
+/** Registers a peer and keeps its lease alive. Returns a function that ends the registration. */
+export async function keepRegistered(registry, peer, ttlSeconds = 15) {
+  async function register() {
+    const body = { peer, leaseTtl: `${ttlSeconds}s` };
+    // This replaces the record of an earlier run, which may have had another address.
+    const answer = await registry.call('POST', '/peers', body, { 'If-Match': '*' }).catch((error) => {
+      if (error.code !== 'NOT_FOUND') throw error;
+      return registry.call('POST', '/peers', body);
+    });
+    console.info(`registered ${peer.id} with lease ${answer.peer.lease.id}`);
+    return answer.peer.lease.id;
+  }
+
+  let lease = await register();
+  const closed = new AbortController();
+
+  async function keepAlive() {
+    while (await sleep((ttlSeconds * 1000) / 3, true, { signal: closed.signal }).catch(() => false)) {
+      try {
+        const { leases } = await registry.call('POST', '/leases:keepAlive', { ids: [lease] });
+        if (leases[0].state === 'ended') lease = await register();
+      } catch (error) {
+        console.warn(`failed to renew the lease; will retry: ${error.message}`);
+      }
+    }
+  }
+
+  const keeping = keepAlive();
+  return async () => {
+    closed.abort();
+    await keeping;
+    await registry.call('POST', `/peers/${peer.id}:leave`, { leaseId: lease })
+      .catch((error) => console.warn(`failed to leave, so the lease will expire instead: ${error.message}`));
+  };
+}

@@ -1,0 +1,124 @@
+"""A client for the registry's REST API that needs only the standard library."""
+
+import http.client
+import json
+import logging
+import re
+import ssl
+import threading
+import time
+import uuid
+from pathlib import Path
+
+log = logging.getLogger("registry")
+
+ATTEMPT_SECONDS = 2
+CALL_SECONDS = 10
+
+
+class RegistryError(Exception):
+    def __init__(self, code, message):
+        super().__init__(f"{code}: {message}")
+        self.code = code
+
+
+class Registry:
+    """Sends each call to the node that answered last, and tries the others if that one fails."""
+
+    def __init__(self, context):
+        """`context` is the directory that `omnirelay mesh access grant` wrote."""
+        self._context = Path(context)
+        listed = re.findall(r'host: "([^"]+)", httpsPort: (\d+)', (self._context / "client.yaml").read_text())
+        self._nodes = [(host, int(port)) for host, port in listed]
+        self._tls = ssl.create_default_context(cafile=self._context / "ca.pem")
+        self._current = 0
+        self._known = {}
+
+    def call(self, method, path, body=None, headers=None):
+        headers = {
+            # The token is read for each call, so that it can be rotated.
+            "Authorization": "Bearer " + (self._context / "token").read_text().strip(),
+            "Content-Type": "application/json",
+            # All attempts have the same key, so a mutation is applied at most once.
+            "Idempotency-Key": str(uuid.uuid4()),
+            **(headers or {}),
+        }
+        deadline = time.monotonic() + CALL_SECONDS
+        while True:
+            node = self._current
+            try:
+                status, answer = self._send(self._nodes[node], method, path, body, headers)
+                if status < 300:
+                    return answer
+                error = RegistryError(answer.get("code", status), answer.get("detail"))
+                if status not in (429, 503, 504):
+                    raise error
+            except (OSError, http.client.HTTPException, ValueError) as cause:
+                error = RegistryError("UNREACHABLE", cause)
+            if time.monotonic() > deadline:
+                raise error
+            self._current = (node + 1) % len(self._nodes)
+            time.sleep(0.2)
+
+    def _send(self, node, method, path, body, headers):
+        connection = http.client.HTTPSConnection(*node, context=self._tls, timeout=ATTEMPT_SECONDS)
+        try:
+            connection.request(method, "/meshkit" + path, body and json.dumps(body), headers)
+            response = connection.getresponse()
+            return response.status, json.load(response)
+        finally:
+            connection.close()
+
+    def resolve(self, service):
+        """Returns the addresses to call. While the registry is unavailable, these are the last known ones."""
+        try:
+            endpoints = self.call("GET", f"/services/{service}/endpoints")["endpoints"]
+            self._known[service] = [one["address"] for one in endpoints if not one["leftOut"] and one["priority"] == 0]
+        except RegistryError as error:
+            if service not in self._known:
+                raise
+            log.warning("using the last known addresses of %s: %s", service, error)
+        return self._known[service]
+
+
+class Registration:
+    """Keeps a peer registered until it is closed."""
+
+    def __init__(self, registry, peer, ttl_seconds=15):
+        self._registry = registry
+        self._peer = peer
+        self._ttl = ttl_seconds
+        self._closed = threading.Event()
+        self._lease = self._register()
+        self._thread = threading.Thread(target=self._keep_alive, daemon=True)
+        self._thread.start()
+
+    def _register(self):
+        request = {"peer": self._peer, "leaseTtl": f"{self._ttl}s"}
+        try:
+            # This replaces the record of an earlier run, which may have had another address.
+            answer = self._registry.call("POST", "/peers", request, {"If-Match": "*"})
+        except RegistryError as error:
+            if error.code != "NOT_FOUND":
+                raise
+            answer = self._registry.call("POST", "/peers", request)
+        lease = answer["peer"]["lease"]["id"]
+        log.info("registered %s with lease %s", self._peer["id"], lease)
+        return lease
+
+    def _keep_alive(self):
+        while not self._closed.wait(self._ttl / 3):
+            try:
+                answer = self._registry.call("POST", "/leases:keepAlive", {"ids": [self._lease]})
+                if answer["leases"][0]["state"] == "ended":
+                    self._lease = self._register()
+            except (RegistryError, OSError) as error:
+                log.warning("failed to renew the lease; will retry: %s", error)
+
+    def close(self):
+        self._closed.set()
+        self._thread.join()
+        try:
+            self._registry.call("POST", f"/peers/{self._peer['id']}:leave", {"leaseId": self._lease})
+        except RegistryError as error:
+            log.warning("failed to leave, so the lease will expire instead: %s", error)
