@@ -82,12 +82,8 @@ export class Registry {
 /** Registers a peer and keeps its lease alive. Returns a function that ends the registration. */
 export async function keepRegistered(registry, peer, ttlSeconds = 15) {
   async function register() {
-    const body = { peer, leaseTtl: `${ttlSeconds}s` };
     // This replaces the record of an earlier run, which may have had another address.
-    const answer = await registry.call('POST', '/peers', body, { 'If-Match': '*' }).catch((error) => {
-      if (error.code !== 'NOT_FOUND') throw error;
-      return registry.call('POST', '/peers', body);
-    });
+    const answer = await registry.call('POST', '/peers', { peer, leaseTtl: `${ttlSeconds}s`, replace: true });
     console.info(`registered ${peer.id} with lease ${answer.peer.lease.id}`);
     return answer.peer.lease.id;
   }

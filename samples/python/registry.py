@@ -94,14 +94,9 @@ class Registration:
         self._thread.start()
 
     def _register(self):
-        request = {"peer": self._peer, "leaseTtl": f"{self._ttl}s"}
-        try:
-            # This replaces the record of an earlier run, which may have had another address.
-            answer = self._registry.call("POST", "/peers", request, {"If-Match": "*"})
-        except RegistryError as error:
-            if error.code != "NOT_FOUND":
-                raise
-            answer = self._registry.call("POST", "/peers", request)
+        # This replaces the record of an earlier run, which may have had another address.
+        request = {"peer": self._peer, "leaseTtl": f"{self._ttl}s", "replace": True}
+        answer = self._registry.call("POST", "/peers", request)
         lease = answer["peer"]["lease"]["id"]
         log.info("registered %s with lease %s", self._peer["id"], lease)
         return lease

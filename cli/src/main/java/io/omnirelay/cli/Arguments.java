@@ -15,7 +15,15 @@ final class Arguments {
     private Arguments() {}
 
     static List<String> normalized(List<String> given) {
-        return withGlobalsAfterCommand(given.contains("export") ? withFormats(given) : given);
+        List<String> own = own(given);
+        List<String> arguments = withGlobalsAfterCommand(own.contains("export") ? withFormats(own) : own);
+        arguments.addAll(given.subList(own.size(), given.size()));
+        return arguments;
+    }
+
+    /** The arguments before {@code --}. Those after it belong to another program. */
+    static List<String> own(List<String> given) {
+        return given.contains("--") ? given.subList(0, given.indexOf("--")) : given;
     }
 
     /** The exports take a file after {@code -o}, but nobody means a file named {@code yaml}. */

@@ -146,7 +146,7 @@ public final class Main {
 
     public static int run(String[] args, Streams original, HeadStart headStart) {
         List<String> given = Arguments.normalized(Arrays.asList(args));
-        Streams streams = CommonOptions.shape(original, given);
+        Streams streams = CommonOptions.shape(original, Arguments.own(given));
         for (Program program : Program.ALL) {
             if (!given.isEmpty() && given.get(0).equals(program.name()) && !isOurs(given)) {
                 return run(program, given.subList(1, given.size()), streams);
@@ -266,7 +266,8 @@ public final class Main {
         return new PrintWriter(stream, true, StandardCharsets.UTF_8);
     }
 
-    private static boolean isJson(List<String> args) {
+    private static boolean isJson(List<String> all) {
+        List<String> args = Arguments.own(all);
         int output = args.indexOf("--output");
         return args.contains("--json")
                 || args.contains("--output=json")

@@ -17,10 +17,10 @@ import picocli.CommandLine.Model.CommandSpec;
 final class OptionNames {
     /** Words of the API for which people also use another one. */
     private static final Map<String, String> WORDS =
-            Map.of("sort", "order", "host", "address", "ending", "expire", "endpoint", "transport");
+            Map.of("sort", "order", "host", "address", "ending", "expire", "endpoint", "transport", "san", "alt");
 
     /** Words of options that occur in no field. */
-    private static final List<String> SILENT = List.of("sim", "require", "expected");
+    private static final List<String> SILENT = List.of("call", "sim", "require", "expected");
 
     private static final int STEM_MIN = 5;
 

@@ -233,6 +233,16 @@ class PeerHandlersTest {
     }
 
     @Test
+    void register_withReplace_worksForTheFirstStartAndForARestart() {
+        try (Registry registry = new Registry().atNewestLevel()) {
+            for (String zone : List.of("a", "b")) {
+                Peer peer = registry.mutate(Make.register(p().setZone(zone).build()).toBuilder().setReplace(true).build()).record("peer");
+                assertThat(peer.getZone()).isEqualTo(zone);
+            }
+        }
+    }
+
+    @Test
     void register_newPeer_isAliveAndActiveWhateverItSays() {
         try (Registry registry = new Registry()) {
             Peer peer = registry.mutate(Make.register(p().setAdminState(PeerAdminState.PEER_ADMIN_STATE_DRAINED)

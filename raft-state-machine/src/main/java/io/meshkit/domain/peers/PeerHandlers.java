@@ -131,7 +131,8 @@ public final class PeerHandlers {
         if (current.hasLease()) {
             candidate.setLease(current.getLease());
         }
-        if (!Etags.demandsRecord(request.getOptions()) && !PEER.sameContent(current, candidate.build())) {
+        boolean mayReplace = request.getReplace() || Etags.demandsRecord(request.getOptions());
+        if (!mayReplace && !PEER.sameContent(current, candidate.build())) {
             return Decision.refuse(Errors.alreadyExists(
                     "peer",
                     current.getId(),
