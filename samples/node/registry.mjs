@@ -33,14 +33,13 @@ export class Registry {
     this.#ca = readFileSync(join(context, 'ca.pem'));
   }
 
-  async call(method, path, body, extraHeaders = {}) {
+  async call(method, path, body) {
     const headers = {
       // The token is read for each call, so that it can be rotated.
       Authorization: `Bearer ${(await readFile(join(this.#context, 'token'), 'utf8')).trim()}`,
       'Content-Type': 'application/json',
       // All attempts have the same key, so a mutation is applied at most once.
       'Idempotency-Key': randomUUID(),
-      ...extraHeaders,
     };
     const deadline = performance.now() + CALL_MS;
     for (;;) {

@@ -34,14 +34,13 @@ class Registry:
         self._current = 0
         self._known = {}
 
-    def call(self, method, path, body=None, headers=None):
+    def call(self, method, path, body=None):
         headers = {
             # The token is read for each call, so that it can be rotated.
             "Authorization": "Bearer " + (self._context / "token").read_text().strip(),
             "Content-Type": "application/json",
             # All attempts have the same key, so a mutation is applied at most once.
             "Idempotency-Key": str(uuid.uuid4()),
-            **(headers or {}),
         }
         deadline = time.monotonic() + CALL_SECONDS
         while True:

@@ -32,7 +32,9 @@ final class Arguments {
         for (int i = 0; i < arguments.size(); i++) {
             String argument = arguments.get(i);
             String attached = argument.replaceFirst("^-o=?", "");
-            if (argument.equals("-o") && i + 1 < arguments.size() && FORMAT.matcher(arguments.get(i + 1)).matches()) {
+            if (argument.equals("-o")
+                    && i + 1 < arguments.size()
+                    && FORMAT.matcher(arguments.get(i + 1)).matches()) {
                 arguments.set(i, "--output");
             } else if (argument.startsWith("-o") && FORMAT.matcher(attached).matches()) {
                 arguments.set(i, "--output=" + attached);
@@ -58,7 +60,8 @@ final class Arguments {
             }
         }
         List<String> arguments = new ArrayList<>(given.subList(at, given.size()));
-        int words = (int) arguments.stream().takeWhile(word -> !word.startsWith("-")).count();
+        int words = (int)
+                arguments.stream().takeWhile(word -> !word.startsWith("-")).count();
         if (words > 0) {
             arguments.addAll(words, globals);
         }

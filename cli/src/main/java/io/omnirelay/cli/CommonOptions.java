@@ -1,11 +1,10 @@
 package io.omnirelay.cli;
 
-import io.omnirelay.cli.output.JsonPathOutput;
-import io.omnirelay.cli.output.JsonPathTemplate;
-
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.output.JsonPathOutput;
+import io.omnirelay.cli.output.JsonPathTemplate;
 import io.omnirelay.cli.output.Streams;
 import java.lang.reflect.AnnotatedElement;
 import java.util.List;
@@ -52,9 +51,12 @@ final class CommonOptions {
                     .build());
         }
         if (spec.findOption("-f") == null
-                && spec.positionalParameters().stream().anyMatch(each -> each.paramLabel().startsWith("FILE"))) {
+                && spec.positionalParameters().stream()
+                        .anyMatch(each -> each.paramLabel().startsWith("FILE"))) {
             // A flag without effect is enough, because the file that follows it is the usual argument.
-            spec.addOption(OptionSpec.builder("-f").description("May precede the file, as in kubectl.").build());
+            spec.addOption(OptionSpec.builder("-f")
+                    .description("May precede the file, as in kubectl.")
+                    .build());
         }
         command.getSubcommands().values().stream().distinct().forEach(CommonOptions::addTo);
     }
@@ -87,7 +89,9 @@ final class CommonOptions {
 
     /** A command without output formats has no tables either. */
     private static List<String> withHeaders(List<String> unused) {
-        return unused.contains(OUTPUT) ? Stream.concat(unused.stream(), Stream.of(NO_HEADERS)).toList() : unused;
+        return unused.contains(OUTPUT)
+                ? Stream.concat(unused.stream(), Stream.of(NO_HEADERS)).toList()
+                : unused;
     }
 
     /** Before the command runs: refuses a wrong output format, and says which options will have no effect. */

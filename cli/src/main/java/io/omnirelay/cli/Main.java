@@ -1,12 +1,11 @@
 package io.omnirelay.cli;
 
-import io.omnirelay.cli.context.ContextCommand;
-import io.omnirelay.cli.context.VersionCommand;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.console.ConsoleCommand;
+import io.omnirelay.cli.context.ContextCommand;
+import io.omnirelay.cli.context.VersionCommand;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.output.ErrorPrinter;
 import io.omnirelay.cli.output.FileTrouble;

@@ -1,17 +1,5 @@
 package io.omnirelay.cli;
 
-import io.omnirelay.cli.mesh.config.SyncCommand;
-
-import io.omnirelay.cli.mesh.config.RollbackCommand;
-
-import io.omnirelay.cli.mesh.config.ConfigDiffCommand;
-
-import io.omnirelay.cli.mesh.config.EditCommand;
-
-import io.omnirelay.cli.mesh.config.PutCommand;
-
-import io.omnirelay.cli.mesh.bulk.ConfigImportCommand;
-
 import io.omnirelay.cli.mesh.access.AccessCommand;
 import io.omnirelay.cli.mesh.access.BindingsCommand;
 import io.omnirelay.cli.mesh.access.RestoreCommand;
@@ -24,6 +12,7 @@ import io.omnirelay.cli.mesh.audit.EventsCommand;
 import io.omnirelay.cli.mesh.backup.SnapshotCommand;
 import io.omnirelay.cli.mesh.backup.SnapshotRestoreCommand;
 import io.omnirelay.cli.mesh.bulk.ApplyCommand;
+import io.omnirelay.cli.mesh.bulk.ConfigImportCommand;
 import io.omnirelay.cli.mesh.bulk.DiffCommand;
 import io.omnirelay.cli.mesh.bulk.ExportCommand;
 import io.omnirelay.cli.mesh.bulk.ImportCommand;
@@ -36,6 +25,11 @@ import io.omnirelay.cli.mesh.certificates.RevokeCertificateCommand;
 import io.omnirelay.cli.mesh.clusters.ClustersCommand;
 import io.omnirelay.cli.mesh.clusters.ReplicationCommand;
 import io.omnirelay.cli.mesh.config.ConfigCommand;
+import io.omnirelay.cli.mesh.config.ConfigDiffCommand;
+import io.omnirelay.cli.mesh.config.EditCommand;
+import io.omnirelay.cli.mesh.config.PutCommand;
+import io.omnirelay.cli.mesh.config.RollbackCommand;
+import io.omnirelay.cli.mesh.config.SyncCommand;
 import io.omnirelay.cli.mesh.diagnostics.CapacityCommand;
 import io.omnirelay.cli.mesh.diagnostics.DebugCommand;
 import io.omnirelay.cli.mesh.diagnostics.TransportCommand;
@@ -112,7 +106,13 @@ final class MeshSubcommands {
                     RevokeCertificateCommand.class,
                     IssuingPoliciesCommand.class),
             ConfigCommand.class,
-            List.of(PutCommand.class, EditCommand.class, ConfigDiffCommand.class, RollbackCommand.class, SyncCommand.class, ConfigImportCommand.class),
+            List.of(
+                    PutCommand.class,
+                    EditCommand.class,
+                    ConfigDiffCommand.class,
+                    RollbackCommand.class,
+                    SyncCommand.class,
+                    ConfigImportCommand.class),
             SnapshotCommand.class,
             List.of(SnapshotRestoreCommand.class),
             ShardsCommand.class,

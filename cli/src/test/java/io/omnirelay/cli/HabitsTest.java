@@ -1,5 +1,7 @@
 package io.omnirelay.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.meshkit.v1.GetCapacityResponse;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import java.io.IOException;
@@ -13,9 +15,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** The forms that users of kubectl and consul type without reading the help. */
 class HabitsTest {
@@ -52,7 +51,8 @@ class HabitsTest {
         plain.ok("mesh", "peers", "list");
         assertThat(plain.ok("context", "list", "--no-headers")).startsWith("*").contains("prod", clientYaml);
         assertThat(plain.run("context", "use", "staging").exitCode()).isEqualTo(4);
-        assertThat(plain.run("context", "add", "bad", file("bad.yaml", "a: 1")).exitCode()).isEqualTo(2);
+        assertThat(plain.run("context", "add", "bad", file("bad.yaml", "a: 1")).exitCode())
+                .isEqualTo(2);
         assertThat(plain.run("quorum", "down").err())
                 .as("a remote quorum is never stopped or created here")
                 .contains(directory.resolve("state/quorum").toString());
@@ -67,7 +67,8 @@ class HabitsTest {
                 .replaceAll("Port: (\\d+)", "Port: \"$1\"")
                 .replace("\"node-1\"", "01");
         Path saved = Files.write(
-                directory.resolve("saved.yaml"), ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_16LE));
+                directory.resolve("saved.yaml"),
+                ("\uFEFF" + text.replace("\n", "\r\n")).getBytes(StandardCharsets.UTF_16LE));
 
         cli.ok("mesh", "peers", "list", "--context", saved.toString(), "--node", "01");
     }
@@ -77,7 +78,8 @@ class HabitsTest {
         cli.ok("mesh", "peers", "register", "a", "--label", "app.example/name=x");
         cli.ok("mesh", "peers", "register", "b", "--role", "web");
 
-        assertThat(cli.ok("-o", "name", "--timeout=9s", "mesh", "peers", "list")).isEqualTo("a\nb\n");
+        assertThat(cli.ok("-o", "name", "--timeout=9s", "mesh", "peers", "list"))
+                .isEqualTo("a\nb\n");
         assertThat(cli.ok("--no-headers", "mesh", "peers", "list").lines()).hasSize(2);
         assertThat(cli.ok("-ojson", "mesh", "export", "--only", "peers")).startsWith("{");
         cli.ok("mesh", "peers", "delete", "b", "--yes");
@@ -85,10 +87,7 @@ class HabitsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     {.peers[*].id}                                 | a b
                     .peers[-1].id                                  | b
                     {range .peers[*]}{.id}={.role}{";"}{end}       | a=;b=w}"b;
@@ -101,32 +100,46 @@ class HabitsTest {
         cli.ok("mesh", "peers", "register", "a", "--label", "app.example/name=x");
         cli.ok("mesh", "peers", "register", "b", "--role", "w}\"b");
 
-        assertThat(cli.ok("mesh", "peers", "list", "-o", "jsonpath=" + template)).isEqualTo(expected);
+        assertThat(cli.ok("mesh", "peers", "list", "-o", "jsonpath=" + template))
+                .isEqualTo(expected);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"{.a", "{range .a[*]}", "{end}", "{.a[}", "{name}"})
     void jsonPath_malformed_isRefusedBeforeAnyChange(String template) {
-        assertThat(cli.run("mesh", "peers", "register", "a", "-o", "jsonpath=" + template).exitCode()).isEqualTo(2);
+        assertThat(cli.run("mesh", "peers", "register", "a", "-o", "jsonpath=" + template)
+                        .exitCode())
+                .isEqualTo(2);
         assertThat(registry.server().calls()).isEmpty();
     }
 
     @Test
     void version_showsTheClientAndEachNode_andNeedsNoQuorum() {
         registry.server()
-                .on("GetQuorumStatus", request -> GetQuorumStatusResponse.newBuilder().setVersion("7.7").build());
+                .on(
+                        "GetQuorumStatus",
+                        request -> GetQuorumStatusResponse.newBuilder()
+                                .setVersion("7.7")
+                                .build());
 
         assertThat(cli.ok("version")).containsPattern("client +\\d").containsPattern("node-1 +7\\.7");
-        assertThat(new Cli(directory.resolve("none")).ok("version", "-o", "name")).isEqualTo("client\n");
+        assertThat(new Cli(directory.resolve("none")).ok("version", "-o", "name"))
+                .isEqualTo("client\n");
     }
 
     @Test
     void capacity_isATable() {
-        registry.server().on("GetCapacity", request -> GetCapacityResponse.newBuilder()
-                .addRecords(io.meshkit.v1.RecordCapacity.newBuilder().setKind("peer").setRecords(25).setRecordsMax(100))
-                .setDataBytes(1 << 20)
-                .setDiskFreeBytes(3 << 20)
-                .build());
+        registry.server()
+                .on(
+                        "GetCapacity",
+                        request -> GetCapacityResponse.newBuilder()
+                                .addRecords(io.meshkit.v1.RecordCapacity.newBuilder()
+                                        .setKind("peer")
+                                        .setRecords(25)
+                                        .setRecordsMax(100))
+                                .setDataBytes(1 << 20)
+                                .setDiskFreeBytes(3 << 20)
+                                .build());
 
         assertThat(cli.ok("mesh", "capacity"))
                 .containsPattern("records/peer +25 +100 +25%")
@@ -136,9 +149,13 @@ class HabitsTest {
     @Test
     void servicesList_showsRolesToPeople_andOnlyRecordsToScripts() {
         cli.ok("mesh", "services", "put", "orders", "--role", "orders");
-        registry.server().on("GetServiceStatus", request -> io.meshkit.v1.GetServiceStatusResponse.newBuilder()
-                .addServices(io.meshkit.v1.ServiceStatus.newBuilder().setName("billing"))
-                .build());
+        registry.server()
+                .on(
+                        "GetServiceStatus",
+                        request -> io.meshkit.v1.GetServiceStatusResponse.newBuilder()
+                                .addServices(
+                                        io.meshkit.v1.ServiceStatus.newBuilder().setName("billing"))
+                                .build());
 
         assertThat(cli.ok("mesh", "services", "list", "--no-headers")).matches("billing .* role\\norders .* record\\n");
         assertThat(cli.ok("mesh", "services", "list", "-o", "name")).isEqualTo("orders\n");

@@ -1,17 +1,8 @@
 package io.meshkit.client;
 
-import org.yaml.snakeyaml.nodes.Tag;
-
-import org.yaml.snakeyaml.resolver.Resolver;
-
-import org.yaml.snakeyaml.representer.Representer;
-
-import org.yaml.snakeyaml.DumperOptions;
-
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -23,10 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.representer.Representer;
+import org.yaml.snakeyaml.resolver.Resolver;
 
 /**
  * The file that tells a client which quorum to talk to and as whom: {@code client.yaml}. Paths in the file are

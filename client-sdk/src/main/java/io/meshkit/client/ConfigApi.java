@@ -1,30 +1,23 @@
 package io.meshkit.client;
 
-import io.meshkit.v1.PutConfigRequest;
-
-import io.meshkit.v1.ConfigText;
-
-import io.meshkit.v1.ConfigVersion;
-
-import io.meshkit.v1.GetConfigVersionResponse;
-
-import io.meshkit.v1.GetConfigVersionRequest;
-
-import io.meshkit.v1.ListConfigHistoryResponse;
-
-import io.meshkit.v1.ListConfigHistoryRequest;
-
 import com.google.protobuf.Struct;
 import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ConfigServiceGrpc;
+import io.meshkit.v1.ConfigText;
+import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
+import io.meshkit.v1.GetConfigVersionRequest;
+import io.meshkit.v1.GetConfigVersionResponse;
+import io.meshkit.v1.ListConfigHistoryRequest;
+import io.meshkit.v1.ListConfigHistoryResponse;
 import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PatchConfigRequest;
+import io.meshkit.v1.PutConfigRequest;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;

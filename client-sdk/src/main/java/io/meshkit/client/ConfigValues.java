@@ -58,7 +58,8 @@ public final class ConfigValues {
      */
     public Optional<String> get(String path) {
         return Optional.ofNullable(KeyPaths.find(tree(), path))
-                .map(value -> value.isJsonNull() ? "" : value.isJsonPrimitive() ? value.getAsString() : value.toString());
+                .map(value ->
+                        value.isJsonNull() ? "" : value.isJsonPrimitive() ? value.getAsString() : value.toString());
     }
 
     /**

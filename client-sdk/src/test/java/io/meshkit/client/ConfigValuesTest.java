@@ -1,5 +1,8 @@
 package io.meshkit.client;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
@@ -11,9 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ConfigValuesTest {
     enum Mode {
@@ -123,7 +123,8 @@ class ConfigValuesTest {
 
         assertThat(bean.port).isEqualTo(8080);
         assertThat(bean.name).isEqualTo("unnamed");
-        assertThat(values("PROPERTIES", "hosts=a, b").bind(Settings.class).hosts()).containsExactly("a", "b");
+        assertThat(values("PROPERTIES", "hosts=a, b").bind(Settings.class).hosts())
+                .containsExactly("a", "b");
     }
 
     @ParameterizedTest
@@ -162,6 +163,7 @@ class ConfigValuesTest {
     @Test
     void plainText_isNotChecked_andHasNoKeys() {
         assertThatThrownBy(() -> values("TEXT", "a: [").get("a")).hasMessageContaining("plain text");
-        assertThat(values("YAML", "a: !Ref b\nc: !!com.example.Type {d: 1}").get("c.d")).hasValue("1");
+        assertThat(values("YAML", "a: !Ref b\nc: !!com.example.Type {d: 1}").get("c.d"))
+                .hasValue("1");
     }
 }

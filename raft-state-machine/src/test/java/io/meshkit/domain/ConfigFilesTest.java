@@ -1,5 +1,7 @@
 package io.meshkit.domain;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.DomainLimits;
@@ -23,9 +25,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 /** Whole documents: replacing them, their size, and their history. */
 class ConfigFilesTest {
     private final Registry registry = new Registry().atNewestLevel();
@@ -43,7 +42,10 @@ class ConfigFilesTest {
     }
 
     private static PutConfigRequest structured(String json) {
-        return PutConfigRequest.newBuilder().setName("a").setDocument(Make.json(json)).build();
+        return PutConfigRequest.newBuilder()
+                .setName("a")
+                .setDocument(Make.json(json))
+                .build();
     }
 
     private long write(String content) {
@@ -53,16 +55,23 @@ class ConfigFilesTest {
     }
 
     private List<ConfigVersion> history() {
-        return registry.query(ListConfigHistoryRequest.newBuilder().setName("a").build(), ListConfigHistoryResponse.class)
+        return registry.query(
+                        ListConfigHistoryRequest.newBuilder().setName("a").build(), ListConfigHistoryResponse.class)
                 .getVersionsList();
     }
 
     private static GetConfigVersionRequest version(long revision) {
-        return GetConfigVersionRequest.newBuilder().setName("a").setRevision(revision).build();
+        return GetConfigVersionRequest.newBuilder()
+                .setName("a")
+                .setRevision(revision)
+                .build();
     }
 
     private String contentAt(long revision) {
-        return registry.query(version(revision), GetConfigVersionResponse.class).getConfig().getText().getContent();
+        return registry.query(version(revision), GetConfigVersionResponse.class)
+                .getConfig()
+                .getText()
+                .getContent();
     }
 
     private void compact(long keepFrom) {
@@ -84,13 +93,16 @@ class ConfigFilesTest {
 
     @Test
     void put_replacesTheContent_keepsNullsAndLabels() {
-        registry.mutate(Make.patch("a", "{\"old\": 1}").toBuilder().putSetLabels("team", "x").build());
+        registry.mutate(Make.patch("a", "{\"old\": 1}").toBuilder()
+                .putSetLabels("team", "x")
+                .build());
 
         ConfigDocument config = registry.mutate(structured("{\"new\": null}")).record("config");
 
         assertThat(config.getDocument()).isEqualTo(Make.json("{\"new\": null}"));
         assertThat(config.getMeta().getLabelsMap()).containsEntry("team", "x");
-        assertThat(registry.mutate(structured("{\"new\": null}")).result().getChanged()).isFalse();
+        assertThat(registry.mutate(structured("{\"new\": null}")).result().getChanged())
+                .isFalse();
     }
 
     @Test
@@ -99,7 +111,8 @@ class ConfigFilesTest {
         registry.mutate(text("a", "x"));
 
         assertThat(registry.mutate(Make.patch("a", "{\"a\": 2}")).code()).isEqualTo(ErrorCode.PRECONDITION_FAILED);
-        ConfigDocument labelled = registry.mutate(Make.patch("a", "{}").toBuilder().putSetLabels("k", "v").build())
+        ConfigDocument labelled = registry.mutate(
+                        Make.patch("a", "{}").toBuilder().putSetLabels("k", "v").build())
                 .record("config");
         assertThat(labelled.hasDocument()).isFalse();
         assertThat(labelled.getText().getContent()).isEqualTo("x");
@@ -108,9 +121,12 @@ class ConfigFilesTest {
 
     @Test
     void put_withoutContent_orAsTextThatTheRegistryReads_isRefused() {
-        assertThat(registry.mutate(PutConfigRequest.newBuilder().setName("a").build()).error().getMessage())
+        assertThat(registry.mutate(PutConfigRequest.newBuilder().setName("a").build())
+                        .error()
+                        .getMessage())
                 .contains("exactly one");
-        assertThat(registry.mutate(text("transport-policy", "x")).error().getHint()).contains("structured");
+        assertThat(registry.mutate(text("transport-policy", "x")).error().getHint())
+                .contains("structured");
     }
 
     @Test
@@ -121,22 +137,32 @@ class ConfigFilesTest {
 
         String json = "{\"k\":[1,true,null,{}],\"s\":\"%s\"}";
         String filler = "x".repeat((512 << 10) - json.length() + 2);
-        assertThat(registry.mutate(Make.patch("a", json.formatted(filler))).isRejected()).isFalse();
-        assertThat(registry.mutate(structured(json.formatted(filler + "x"))).error().getMessage())
+        assertThat(registry.mutate(Make.patch("a", json.formatted(filler))).isRejected())
+                .isFalse();
+        assertThat(registry.mutate(structured(json.formatted(filler + "x")))
+                        .error()
+                        .getMessage())
                 .contains("524289 bytes or more as compact JSON");
-        assertThat(registry.mutate(structured("{\"a\":[" + "1,".repeat(100_000) + "1]}")).error().getHint())
+        assertThat(registry.mutate(structured("{\"a\":[" + "1,".repeat(100_000) + "1]}"))
+                        .error()
+                        .getHint())
                 .contains("text document");
     }
 
     @Test
     void policyThatNamesPatchConfig_alsoAppliesToAPut_whichCanBeApprovedAtFullSize() {
         registry.mutate(PutActionPolicyRequest.newBuilder()
-                .setActionPolicy(ActionPolicy.newBuilder().setId("p").addVerbs("PatchConfig").setRequiredApprovals(1))
+                .setActionPolicy(ActionPolicy.newBuilder()
+                        .setId("p")
+                        .addVerbs("PatchConfig")
+                        .setRequiredApprovals(1))
                 .build());
         PutConfigRequest large = text("a", "é".repeat(256 << 10));
 
         assertThat(registry.mutate(large).error().getMessage()).contains("approval");
-        assertThat(registry.mutate(Registry.with(large, options -> options.setRequestApproval(true))).result().getApprovalId())
+        assertThat(registry.mutate(Registry.with(large, options -> options.setRequestApproval(true)))
+                        .result()
+                        .getApprovalId())
                 .isNotEmpty();
     }
 
@@ -179,7 +205,9 @@ class ConfigFilesTest {
     @Test
     void belowLevel3_compactionStoresNoVersions_andTheLastOneSurvivesTheUpgrade() {
         try (Registry old = new Registry()) {
-            Message compaction = CompactJournalRequest.newBuilder().setKeepFromRevision(Long.MAX_VALUE).build();
+            Message compaction = CompactJournalRequest.newBuilder()
+                    .setKeepFromRevision(Long.MAX_VALUE)
+                    .build();
             old.mutate(Make.patch("a", "{\"v\": 1}"));
             old.mutate(Make.patch("a", "{\"v\": 2}"));
             old.mutate(Make.patch("b", "{}"));
@@ -188,7 +216,11 @@ class ConfigFilesTest {
             old.mutate(Make.patch("c", "{}"));
             old.apply(Commands.ofSystem(compaction, "meshkit:upkeep"));
 
-            assertThat(old.query(ListConfigHistoryRequest.newBuilder().setName("a").build(), ListConfigHistoryResponse.class)
+            assertThat(old.query(
+                                    ListConfigHistoryRequest.newBuilder()
+                                            .setName("a")
+                                            .build(),
+                                    ListConfigHistoryResponse.class)
                             .getVersionsList())
                     .map(ConfigVersion::getVersion)
                     .containsExactly(3L, 2L);

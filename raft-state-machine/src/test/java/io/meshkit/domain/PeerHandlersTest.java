@@ -236,7 +236,10 @@ class PeerHandlersTest {
     void register_withReplace_worksForTheFirstStartAndForARestart() {
         try (Registry registry = new Registry().atNewestLevel()) {
             for (String zone : List.of("a", "b")) {
-                Peer peer = registry.mutate(Make.register(p().setZone(zone).build()).toBuilder().setReplace(true).build()).record("peer");
+                Peer peer = registry.mutate(Make.register(p().setZone(zone).build()).toBuilder()
+                                .setReplace(true)
+                                .build())
+                        .record("peer");
                 assertThat(peer.getZone()).isEqualTo(zone);
             }
         }

@@ -1,11 +1,16 @@
 package io.meshkit.server;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.LiveConfig;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.MutationOptions;
@@ -17,12 +22,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
-import io.meshkit.server.process.QuorumFiles;
-import io.meshkit.testing.Await;
 
 /** Text documents on a real node, through the SDK and REST. */
 class TextDocumentsTest {
@@ -40,7 +39,8 @@ class TextDocumentsTest {
                 .endpoints(quorum.files().members().stream()
                         .map(member -> new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
                         .toList())
-                .ca(Files.writeString(directory.resolve("ca.pem"), quorum.files().clientCaPem()))
+                .ca(Files.writeString(
+                        directory.resolve("ca.pem"), quorum.files().clientCaPem()))
                 .bearerToken(() -> QuorumFiles.ADMIN_TOKEN)
                 .build();
     }
@@ -51,7 +51,10 @@ class TextDocumentsTest {
     }
 
     private static long put(String name, String yaml) {
-        ConfigText text = ConfigText.newBuilder().setFormat(ConfigFormat.CONFIG_FORMAT_YAML).setContent(yaml).build();
+        ConfigText text = ConfigText.newBuilder()
+                .setFormat(ConfigFormat.CONFIG_FORMAT_YAML)
+                .setContent(yaml)
+                .build();
         return client.config().put(name, text, NONE).getResult().getRevision();
     }
 
@@ -63,7 +66,8 @@ class TextDocumentsTest {
         assertThatThrownBy(() -> client.config().watch(name, Settings.class)).hasMessageContaining("port: x");
         long first = put(name, "port: 1");
         List<Settings> changes = new CopyOnWriteArrayList<>();
-        try (LiveConfig<Settings> live = client.config().watch(name, Settings.class).onChange(changes::add)) {
+        try (LiveConfig<Settings> live =
+                client.config().watch(name, Settings.class).onChange(changes::add)) {
             assertThat(live.get()).isEqualTo(new Settings(1));
 
             put(name, "port: two");
@@ -98,7 +102,8 @@ class TextDocumentsTest {
     void malformedText_isRefusedByTheNode_alsoInATransaction() throws Exception {
         String put = "\"text\": {\"format\": \"CONFIG_FORMAT_JSON\", \"content\": \"{\\n,\"}";
         try (Rest rest = new Rest(quorum, "node-1")) {
-            var alone = rest.call(QuorumFiles.ADMIN_TOKEN, "PUT", "/meshkit/config/text-documents-bad", "{" + put + "}");
+            var alone =
+                    rest.call(QuorumFiles.ADMIN_TOKEN, "PUT", "/meshkit/config/text-documents-bad", "{" + put + "}");
             var within = rest.call(
                     QuorumFiles.ADMIN_TOKEN,
                     "POST",

@@ -1,10 +1,7 @@
 package io.omnirelay.transport;
 
 import io.omnirelay.transport.internal.TextFiles;
-
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 

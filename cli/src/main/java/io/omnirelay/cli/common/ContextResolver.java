@@ -1,6 +1,5 @@
 package io.omnirelay.cli.common;
 
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.FileTrouble;
@@ -48,11 +47,14 @@ public record ContextResolver(Path clientYaml, By by) {
         StateDirectory state = StateDirectory.of(streams.environment());
         ContextResolver byDefault = byDefault(streams);
         Path last = state.rememberedContext();
-        return last == null || isSame(last, byDefault.clientYaml) ? byDefault : new ContextResolver(last, By.STARTED_LAST);
+        return last == null || isSame(last, byDefault.clientYaml)
+                ? byDefault
+                : new ContextResolver(last, By.STARTED_LAST);
     }
 
     public static ContextResolver byDefault(Streams streams) {
-        return new ContextResolver(StateDirectory.of(streams.environment()).defaultQuorum().resolve(FILE), By.DEFAULT);
+        return new ContextResolver(
+                StateDirectory.of(streams.environment()).defaultQuorum().resolve(FILE), By.DEFAULT);
     }
 
     /** A client.yaml at that path wins over a context of the same name, because scripts may be older than the name. */

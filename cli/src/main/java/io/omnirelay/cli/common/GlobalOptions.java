@@ -1,14 +1,13 @@
 package io.omnirelay.cli.common;
 
 import io.meshkit.api.ErrorCode;
-import io.omnirelay.cli.output.JsonPathTemplate;
-
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.TransportMode;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
 import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.JsonPathTemplate;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Streams.Rows;
 import java.time.Duration;
@@ -26,8 +25,9 @@ public final class GlobalOptions {
             names = "--context",
             paramLabel = "NAME|FILE|DIR",
             scope = ScopeType.INHERIT,
-            description = "A named context, the client.yaml of the quorum, or its directory. Default: $$OMNIRELAY_CONTEXT, then the quorum"
-                    + " that was selected or started last, then $$OMNIRELAY_STATE_DIR/quorum, ~/.omnirelay/quorum.")
+            description =
+                    "A named context, the client.yaml of the quorum, or its directory. Default: $$OMNIRELAY_CONTEXT, then the quorum"
+                            + " that was selected or started last, then $$OMNIRELAY_STATE_DIR/quorum, ~/.omnirelay/quorum.")
     @Nullable
     String context;
 
@@ -98,7 +98,8 @@ public final class GlobalOptions {
             case "table", "wide", "name" -> Format.TABLE;
             case "json" -> Format.JSON;
             case "yaml" -> Format.YAML;
-            default -> throw OptionValues.invalid("--output", output, "table, wide, name, json, yaml or jsonpath=TEMPLATE");
+            default ->
+                throw OptionValues.invalid("--output", output, "table, wide, name, json, yaml or jsonpath=TEMPLATE");
         };
     }
 

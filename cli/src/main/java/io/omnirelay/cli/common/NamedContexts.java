@@ -28,7 +28,8 @@ public record NamedContexts(Path directory) {
     public Optional<Path> find(String name) {
         try {
             return isName(name) && Files.isRegularFile(directory.resolve(name))
-                    ? Optional.of(Path.of(Files.readString(directory.resolve(name)).strip()))
+                    ? Optional.of(
+                            Path.of(Files.readString(directory.resolve(name)).strip()))
                     : Optional.empty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

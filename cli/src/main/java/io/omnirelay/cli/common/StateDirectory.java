@@ -48,7 +48,9 @@ public record StateDirectory(Path path) {
 
     /** Whether the remembered context was chosen in this terminal session. */
     boolean remembersForThisSession() {
-        return TerminalSession.name().flatMap(session -> read(sessions().resolve(session))).isPresent();
+        return TerminalSession.name()
+                .flatMap(session -> read(sessions().resolve(session)))
+                .isPresent();
     }
 
     private Path sessions() {

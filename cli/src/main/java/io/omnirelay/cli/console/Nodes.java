@@ -1,12 +1,11 @@
 package io.omnirelay.cli.console;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.tls.OneKey;
 import io.omnirelay.transport.tls.PemMaterial;
 import io.omnirelay.transport.tls.TrustedCas;
@@ -22,7 +21,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.net.http.HttpTimeoutException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
@@ -36,8 +37,12 @@ public final class ContextCommand {
 
     private record Row(String name, Path file, boolean current) {
         String json() {
-            return "{\"name\": %s, \"file\": %s, \"current\": %s}"
-                    .formatted(Json.quote(name), Json.quote(file.toString()), current);
+            return String.format(
+                    Locale.ROOT,
+                    "{\"name\": %s, \"file\": %s, \"current\": %s}",
+                    Json.quote(name),
+                    Json.quote(file.toString()),
+                    current);
         }
     }
 
@@ -86,7 +91,8 @@ public final class ContextCommand {
         if (!NamedContexts.isName(name)) {
             throw OptionValues.invalid("NAME", name, "letters, digits, dots, dashes and underscores");
         }
-        Path file = ContextResolver.of(path.toAbsolutePath().normalize().toString(), streams).readable();
+        Path file = ContextResolver.of(path.toAbsolutePath().normalize().toString(), streams)
+                .readable();
         var unused = Session.load(file);
         Optional<Path> other = contexts.find(name).filter(known -> !known.equals(file));
         if (other.isPresent() && !replace) {
@@ -96,7 +102,8 @@ public final class ContextCommand {
                     "Choose another name, or add --replace.");
         }
         contexts.put(name, file);
-        if (other.isPresent() && other.get().equals(ContextResolver.unnamed(streams).clientYaml())) {
+        if (other.isPresent()
+                && other.get().equals(ContextResolver.unnamed(streams).clientYaml())) {
             StateDirectory.of(streams.environment()).rememberContext(file);
         }
         streams.out().println("context " + name + ": " + file);
@@ -104,7 +111,9 @@ public final class ContextCommand {
     }
 
     @IgnoredOptions({"--output", "--json"})
-    @Command(description = "Selects the context for later commands, in this terminal and in those that have not selected one.")
+    @Command(
+            description =
+                    "Selects the context for later commands, in this terminal and in those that have not selected one.")
     int use(@Parameters(paramLabel = "NAME", description = NAME) String name) {
         Path file = ContextResolver.of(require(name).toString(), streams).readable();
         StateDirectory.of(streams.environment()).rememberContext(file);
@@ -120,8 +129,10 @@ public final class ContextCommand {
     int remove(@Parameters(paramLabel = "NAME", description = NAME) String name) throws IOException {
         Path file = require(name);
         contexts.remove(name);
-        if (contexts.nameOf(file).isEmpty() && file.equals(ContextResolver.unnamed(streams).clientYaml())) {
-            StateDirectory.of(streams.environment()).rememberContext(ContextResolver.byDefault(streams).clientYaml());
+        if (contexts.nameOf(file).isEmpty()
+                && file.equals(ContextResolver.unnamed(streams).clientYaml())) {
+            StateDirectory.of(streams.environment())
+                    .rememberContext(ContextResolver.byDefault(streams).clientYaml());
         }
         streams.out().println("context " + name + ": removed");
         return 0;

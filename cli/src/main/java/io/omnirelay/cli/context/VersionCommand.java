@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -43,8 +44,12 @@ public final class VersionCommand implements Callable<Integer> {
     /** @param featureLevel of the quorum; 0 for the client */
     private record Row(String name, String version, int featureLevel) {
         String json() {
-            return "{\"node\": %s, \"version\": %s, \"featureLevel\": %s}"
-                    .formatted(Json.quote(name), Json.quote(version), featureLevel);
+            return String.format(
+                    Locale.ROOT,
+                    "{\"node\": %s, \"version\": %s, \"featureLevel\": %s}",
+                    Json.quote(name),
+                    Json.quote(version),
+                    featureLevel);
         }
     }
 
@@ -97,9 +102,16 @@ public final class VersionCommand implements Callable<Integer> {
             Map<String, RegistryException> failures = new LinkedHashMap<>();
             answers.forEach((node, answer) -> {
                 try {
-                    servers.add(new Row(node, answer.join().getVersion(), Math.max(1, answer.join().getFeatureLevel())));
+                    servers.add(new Row(
+                            node,
+                            answer.join().getVersion(),
+                            Math.max(1, answer.join().getFeatureLevel())));
                 } catch (CompletionException e) {
-                    failures.put(node, e.getCause() instanceof RegistryException known ? known : RegistryException.of(ErrorCode.INTERNAL, e.toString(), "", e));
+                    failures.put(
+                            node,
+                            e.getCause() instanceof RegistryException known
+                                    ? known
+                                    : RegistryException.of(ErrorCode.INTERNAL, e.toString(), "", e));
                 }
             });
             if (servers.isEmpty()) {
@@ -110,14 +122,16 @@ public final class VersionCommand implements Callable<Integer> {
                 streams.note("this credential may not read the quorum's status, which has the versions of the nodes");
                 return;
             }
-            failures.forEach((node, why) -> streams.note(node + " did not report its version: " + why.detail().getMessage()));
+            failures.forEach((node, why) -> streams.note(
+                    node + " did not report its version: " + why.detail().getMessage()));
         }
     }
 
     private void print() {
         if (global.format() == Format.TABLE) {
             VERSIONS.print(
-                    Stream.concat(Stream.of(new Row("client", VERSION, 0)), servers.stream()).toList(),
+                    Stream.concat(Stream.of(new Row("client", VERSION, 0)), servers.stream())
+                            .toList(),
                     streams.with(global.rows()));
         } else {
             String json = "{\"client\": {\"version\": " + Json.quote(VERSION) + "}, \"servers\": ["

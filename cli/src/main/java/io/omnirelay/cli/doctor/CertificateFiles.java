@@ -1,12 +1,10 @@
 package io.omnirelay.cli.doctor;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.omnirelay.cli.doctor.CertificateChecks.Dated;
 import io.omnirelay.cli.output.FileTrouble;
 import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

@@ -60,10 +60,12 @@ public final class ConfigContent {
     public static ConfigDocument parse(String name, String format, String file, String text) {
         ConfigDocument.Builder config = ConfigDocument.newBuilder().setName(name);
         if (format.equals(STRUCTURED)) {
-            return config.setDocument(StructReader.parse(file, withoutMark(text))).build();
+            return config.setDocument(StructReader.parse(file, withoutMark(text)))
+                    .build();
         }
         config.getTextBuilder()
-                .setFormatValue(Names.parse(ConfigFormat.getDescriptor(), format).getNumber())
+                .setFormatValue(
+                        Names.parse(ConfigFormat.getDescriptor(), format).getNumber())
                 .setContent(text);
         ConfigValues.checkSyntax(file, config.getText());
         return config.build();

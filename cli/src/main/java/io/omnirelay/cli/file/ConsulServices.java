@@ -1,9 +1,5 @@
 package io.omnirelay.cli.file;
 
-import java.util.regex.Matcher;
-
-import java.util.HashSet;
-
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -16,12 +12,14 @@ import io.meshkit.v1.PeerEndpoint;
 import java.io.IOException;
 import java.io.Reader;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -79,7 +77,9 @@ final class ConsulServices {
         } catch (IOException e) {
             throw TextFile.unreadable(file.name(), e);
         } catch (IllegalStateException | UnsupportedOperationException e) {
-            throw invalid(file.name() + " has a Consul service with a field of the wrong type", "Check it with consul validate.");
+            throw invalid(
+                    file.name() + " has a Consul service with a field of the wrong type",
+                    "Check it with consul validate.");
         }
         if (!services.problems.isEmpty()) {
             throw invalid(
@@ -203,7 +203,8 @@ final class ConsulServices {
 
     private static @Nullable JsonElement field(JsonObject object, String name) {
         return object.entrySet().stream()
-                .filter(member -> member.getKey().equalsIgnoreCase(name) && !member.getValue().isJsonNull())
+                .filter(member -> member.getKey().equalsIgnoreCase(name)
+                        && !member.getValue().isJsonNull())
                 .map(Map.Entry::getValue)
                 .findFirst()
                 .orElse(null);

@@ -55,7 +55,10 @@ public final class KeyValueExport {
             } else {
                 root.getAsJsonArray().forEach(entry -> consul(entry.getAsJsonObject()));
             }
-        } catch (JsonParseException | IllegalStateException | IllegalArgumentException | UnsupportedOperationException e) {
+        } catch (JsonParseException
+                | IllegalStateException
+                | IllegalArgumentException
+                | UnsupportedOperationException e) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     file + " is not a complete export of " + source,
@@ -67,14 +70,18 @@ public final class KeyValueExport {
 
     private void consul(JsonObject entry) {
         // The HTTP API capitalizes the same fields.
-        add(required(entry, entry.has("Key") ? "Key" : "key").getAsString(), entry.get(entry.has("Key") ? "Value" : "value"));
+        add(
+                required(entry, entry.has("Key") ? "Key" : "key").getAsString(),
+                entry.get(entry.has("Key") ? "Value" : "value"));
     }
 
     private void etcd(JsonObject response) {
         required(response, "header");
         if (response.has("more") && response.get("more").getAsBoolean()) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, file + " has only some of the keys", "Export them again without --limit.");
+                    ErrorCode.INVALID_REQUEST,
+                    file + " has only some of the keys",
+                    "Export them again without --limit.");
         }
         JsonElement entries = response.has("kvs") ? response.get("kvs") : new JsonArray();
         for (JsonElement element : entries.getAsJsonArray()) {
@@ -97,7 +104,9 @@ public final class KeyValueExport {
     }
 
     private static byte[] bytes(@Nullable JsonElement base64) {
-        return base64 == null || base64.isJsonNull() ? new byte[0] : Base64.getDecoder().decode(base64.getAsString());
+        return base64 == null || base64.isJsonNull()
+                ? new byte[0]
+                : Base64.getDecoder().decode(base64.getAsString());
     }
 
     private void add(String fullKey, @Nullable JsonElement base64) {
@@ -167,7 +176,11 @@ public final class KeyValueExport {
             if (tree.containsFields(name)) {
                 problems.add(path + name + " has a value and also keys below it");
             }
-            tree.putFields(name, Value.newBuilder().setStructValue(tree(members, path + name + "/")).build());
+            tree.putFields(
+                    name,
+                    Value.newBuilder()
+                            .setStructValue(tree(members, path + name + "/"))
+                            .build());
         });
         return tree.build();
     }

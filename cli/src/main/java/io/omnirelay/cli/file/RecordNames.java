@@ -1,6 +1,5 @@
 package io.omnirelay.cli.file;
 
-
 /** Turns the keys and ids of other systems into names of records. */
 final class RecordNames {
     private RecordNames() {}

@@ -46,7 +46,12 @@ public interface Records extends AutoCloseable {
      * @param nodeAddress of Consul services for which the file has no address; may be empty
      * @param notes  is notified of what the file contains but an import leaves out
      */
-    static Records open(String name, InputStream standardInput, Set<RecordKind> wanted, String nodeAddress, Consumer<String> notes) {
+    static Records open(
+            String name,
+            InputStream standardInput,
+            Set<RecordKind> wanted,
+            String nodeAddress,
+            Consumer<String> notes) {
         TextFile text = TextFile.open(name, standardInput);
         try {
             Optional<List<Peer>> peers = ConsulServices.read(text, nodeAddress, notes);

@@ -1,20 +1,19 @@
 package io.omnirelay.cli.file;
 
+import com.google.protobuf.ListValue;
+import com.google.protobuf.NullValue;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.JsonTree;
+import io.omnirelay.cli.output.PlainScalar;
+import io.omnirelay.transport.json.FreeNumbers;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
-
-import com.google.protobuf.ListValue;
-import com.google.protobuf.NullValue;
-import com.google.protobuf.Struct;
-import com.google.protobuf.Value;
-import io.meshkit.api.RegistryException;
-import io.omnirelay.cli.output.PlainScalar;
-import io.omnirelay.transport.json.FreeNumbers;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
@@ -57,7 +56,8 @@ public final class StructReader {
     private static boolean isVersion(ScalarNode scalar, String path) {
         String text = scalar.getValue();
         boolean isNamedSo = path.toLowerCase(Locale.ROOT).endsWith("version") && text.matches("\\d+\\.\\d*0");
-        return !JsonTree.isJson(scalar) && (isNamedSo || LOSES_ZERO.matcher(text).matches());
+        return !JsonTree.isJson(scalar)
+                && (isNamedSo || LOSES_ZERO.matcher(text).matches());
     }
 
     Struct struct(Node node, String path) {
@@ -105,7 +105,10 @@ public final class StructReader {
             case NUMBER -> {
                 if (isVersion(scalar, path)) {
                     String number = new BigDecimal(text).stripTrailingZeros().toPlainString();
-                    faults.add(scalar, path, text + " would become " + number + ": quote it if it is text, else write " + number);
+                    faults.add(
+                            scalar,
+                            path,
+                            text + " would become " + number + ": quote it if it is text, else write " + number);
                 }
                 try {
                     value.setNumberValue(FreeNumbers.parse(text));

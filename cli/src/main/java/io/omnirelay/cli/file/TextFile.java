@@ -1,10 +1,9 @@
 package io.omnirelay.cli.file;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.output.FileTrouble;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh;
 
-
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Timestamps;

@@ -18,7 +18,8 @@ public final class ShellCommand {
      *
      * @return how it failed; empty if it did not
      */
-    public static Optional<String> interactive(String command, Map<String, String> variables) throws InterruptedException {
+    public static Optional<String> interactive(String command, Map<String, String> variables)
+            throws InterruptedException {
         return failure(start(builder(command, variables)).waitFor());
     }
 
@@ -54,7 +55,10 @@ public final class ShellCommand {
             return builder.start();
         } catch (IOException e) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, "cannot run the command: " + e.getMessage(), "It requires the shell sh.", e);
+                    ErrorCode.INVALID_REQUEST,
+                    "cannot run the command: " + e.getMessage(),
+                    "It requires the shell sh.",
+                    e);
         }
     }
 

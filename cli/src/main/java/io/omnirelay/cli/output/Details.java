@@ -1,6 +1,5 @@
 package io.omnirelay.cli.output;
 
-
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
@@ -99,7 +98,8 @@ public final class Details {
                     lines.add(new Line(depth + 1, line, ""));
                 }
             }
-            case String text when text.contains("\n") -> {
+            case String text
+            when text.contains("\n") -> {
                 lines.add(new Line(depth, label, ""));
                 text.lines().forEach(line -> lines.add(new Line(depth + 1, "", "| " + line)));
             }

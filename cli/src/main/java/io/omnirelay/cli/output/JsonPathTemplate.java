@@ -4,6 +4,12 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
+import com.jayway.jsonpath.Configuration;
+import com.jayway.jsonpath.JsonPath;
+import com.jayway.jsonpath.JsonPathException;
+import com.jayway.jsonpath.Option;
+import com.jayway.jsonpath.spi.json.GsonJsonProvider;
+import com.jayway.jsonpath.spi.mapper.GsonMappingProvider;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -11,13 +17,6 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-
-import com.jayway.jsonpath.Configuration;
-import com.jayway.jsonpath.JsonPath;
-import com.jayway.jsonpath.JsonPathException;
-import com.jayway.jsonpath.Option;
-import com.jayway.jsonpath.spi.json.GsonJsonProvider;
-import com.jayway.jsonpath.spi.mapper.GsonMappingProvider;
 
 /**
  * A template in the syntax of kubectl's {@code -o jsonpath}: text, and in braces paths, quoted strings, and
@@ -29,7 +28,8 @@ public final class JsonPathTemplate {
             .mappingProvider(new GsonMappingProvider())
             .options(Option.ALWAYS_RETURN_LIST, Option.SUPPRESS_EXCEPTIONS)
             .build();
-    private static final Pattern TOKEN = Pattern.compile("\\{((?:\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*+'|[^{}\"'])*+)}|([^{]+)");
+    private static final Pattern TOKEN =
+            Pattern.compile("\\{((?:\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*+'|[^{}\"'])*+)}|([^{]+)");
     /** A key with escaped dots, as in {@code .labels.app\.kubernetes\.io/name}. */
     private static final Pattern DOTTED_KEY = Pattern.compile("\\.([\\w/-]+(?:\\\\\\.[\\w/-]+)+)");
 
@@ -71,7 +71,8 @@ public final class JsonPathTemplate {
             } else if (action.equals("end") && open.size() > 1) {
                 open.pop();
             } else if (action.startsWith("range ")) {
-                Range range = new Range(select(action.substring("range ".length()).strip()), new ArrayList<>());
+                Range range =
+                        new Range(select(action.substring("range ".length()).strip()), new ArrayList<>());
                 open.element().add(range);
                 open.push(range.body());
             } else {

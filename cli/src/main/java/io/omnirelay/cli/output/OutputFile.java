@@ -1,11 +1,5 @@
 package io.omnirelay.cli.output;
 
-import java.nio.file.attribute.PosixFilePermission;
-
-import java.nio.file.attribute.PosixFileAttributes;
-
-import java.util.Set;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.io.BufferedOutputStream;
@@ -20,7 +14,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A file that a command writes: it appears whole or not at all, and a failure leaves the old file in place. */

@@ -1,10 +1,9 @@
 package io.omnirelay.cli.output;
 
-import java.util.List;
-
 import com.github.difflib.DiffUtils;
 import com.github.difflib.UnifiedDiffUtils;
 import com.github.difflib.algorithm.myers.MyersDiffWithLinearSpace;
+import java.util.List;
 
 /** The difference between two texts, in the format of {@code diff -u} and {@code patch}. */
 public final class UnifiedDiff {

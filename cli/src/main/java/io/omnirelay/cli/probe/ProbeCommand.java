@@ -43,7 +43,12 @@ public final class ProbeCommand {
     @Command(description = "Runs the probes of a file until Ctrl-C, and reloads the file when it changes.")
     @IgnoredOptions({"--consistency", "--node", "--timeout"})
     int run(
-            @Option(names = {"-f", "--config"}, paramLabel = "FILE", required = true, description = "probes.yaml.") Path config,
+            @Option(
+                            names = {"-f", "--config"},
+                            paramLabel = "FILE",
+                            required = true,
+                            description = "probes.yaml.")
+                    Path config,
             @Option(names = "--data", paramLabel = "DIR", defaultValue = "probe-data", description = DATA) Path data,
             @Option(
                             names = "--name",

@@ -131,7 +131,8 @@ final class MembersCommand {
     }
 
     @Command(
-            aliases = "delete", description =
+            aliases = "delete",
+            description =
                     "Removes a member permanently; its process stops. A leader must transfer its leadership first.")
     int remove(
             @Parameters(paramLabel = "NODE", description = "The member's id.") String node,

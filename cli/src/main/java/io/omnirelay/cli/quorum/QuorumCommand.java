@@ -102,7 +102,8 @@ public final class QuorumCommand {
         ContextResolver here = isOfElsewhere(last) ? ContextResolver.byDefault(streams) : last;
         streams.err()
                 .println("note: this is about the quorum in " + here.directory() + ": the nodes of the one that "
-                        + (meant.by() == By.ENVIRONMENT ? ContextResolver.VARIABLE : "the current context") + " names are elsewhere");
+                        + (meant.by() == By.ENVIRONMENT ? ContextResolver.VARIABLE : "the current context")
+                        + " names are elsewhere");
         return here;
     }
 

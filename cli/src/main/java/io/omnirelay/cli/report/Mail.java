@@ -1,9 +1,8 @@
 package io.omnirelay.cli.report;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.meshkit.v1.MailTarget;
 import io.omnirelay.cli.output.Visible;
+import io.omnirelay.transport.internal.TextFiles;
 import jakarta.mail.Message.RecipientType;
 import jakarta.mail.MessagingException;
 import jakarta.mail.Session;
@@ -12,7 +11,6 @@ import jakarta.mail.internet.AddressException;
 import jakarta.mail.internet.InternetAddress;
 import jakarta.mail.internet.MimeMessage;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Properties;

@@ -23,7 +23,9 @@ class MeshFileTest {
         try (Records file = Records.open(
                 "-",
                 new ByteArrayInputStream(text.getBytes(StandardCharsets.UTF_8)),
-                EnumSet.allOf(RecordKind.class), "", note -> {})) {
+                EnumSet.allOf(RecordKind.class),
+                "",
+                note -> {})) {
             file.forEach((kind, record) -> records.add(record));
             assertThat(records).hasSize(file.size());
         }

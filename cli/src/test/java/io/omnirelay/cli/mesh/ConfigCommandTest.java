@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.Message;
 import io.meshkit.v1.PatchConfigRequest;
 import io.omnirelay.cli.Cli;
@@ -17,9 +19,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class ConfigCommandTest {
     private static final String YAML = "\uFEFF# Grüße\r\nversion: 1.10\r\nport: 80\r\n---\r\nextra: yes";
@@ -46,7 +45,8 @@ class ConfigCommandTest {
     }
 
     private Cli.Result config(String... args) {
-        return cli.run(Stream.concat(Stream.of("mesh", "config"), Stream.of(args)).toArray(String[]::new));
+        return cli.run(
+                Stream.concat(Stream.of("mesh", "config"), Stream.of(args)).toArray(String[]::new));
     }
 
     private String ok(String... args) {
@@ -95,7 +95,9 @@ class ConfigCommandTest {
         assertThat(config("put", "a", "-f", latin1.toString()).err()).contains("not valid UTF-8 in line 2");
         assertThat(config("put", "a", "-f", file("a.yml", "a:\n\tb: 1")).err()).contains("a.yml", "line 2");
         assertThat(config("put", "a", "-f", "-").err()).contains("standard input is empty");
-        assertThat(config("put", "a", "-f", file("big.txt", "x".repeat((512 << 10) + 1))).err()).contains("512 KiB");
+        assertThat(config("put", "a", "-f", file("big.txt", "x".repeat((512 << 10) + 1)))
+                        .err())
+                .contains("512 KiB");
         assertThat(ok("list", "--no-headers")).isEmpty();
     }
 
@@ -106,13 +108,15 @@ class ConfigCommandTest {
                 .collect(Collectors.joining(",", "{", "}"));
         ok("patch", "flags", "-f", file("flags.json", flags), "-o", "name");
 
-        assertThat(config("patch", "flags", "-f", file("p.yaml", "k1:\n"), "-o", "name").err())
+        assertThat(config("patch", "flags", "-f", file("p.yaml", "k1:\n"), "-o", "name")
+                        .err())
                 .contains("line 1: k1 has no value, so the patch removes it");
     }
 
     @Test
     void import_keepsAKeyWithoutValue() throws Exception {
-        String head = "apiVersion: meshkit.io/v1\nkind: Mesh\nconfig:\n  - name: gateway\n    document:\n      enabled: true\n";
+        String head =
+                "apiVersion: meshkit.io/v1\nkind: Mesh\nconfig:\n  - name: gateway\n    document:\n      enabled: true\n";
         cli.ok("mesh", "import", file("mesh.yaml", head + "      hidden-headers:\n"));
 
         assertThat(ok("get", "gateway", "--json")).contains("\"hidden-headers\": null");
@@ -130,7 +134,8 @@ class ConfigCommandTest {
         assertThat(config("diff", "app"))
                 .isEqualTo(new Cli.Result(1, "--- app@" + first + "\n+++ app@" + second + "\n" + change, ""));
         assertThat(config("diff", "app", first, second).out()).endsWith(change);
-        assertThat(ok("diff", "app", first, "-f", file("b.properties", "a=1\nb=2\n"))).isEmpty();
+        assertThat(ok("diff", "app", first, "-f", file("b.properties", "a=1\nb=2\n")))
+                .isEmpty();
         assertThat(ok("rollback", "app", "--to", first, "--dry-run")).contains("would change", "\n+b=2\n");
         assertThat(ok("get", "app", "--key", "b")).isEqualTo("3\n");
 
@@ -198,8 +203,15 @@ class ConfigCommandTest {
         Files.setPosixFilePermissions(out, PosixFilePermissions.fromString("rw-r-----"));
         Path log = directory.resolve("reloads");
         String[] sync = {
-            "sync", "web", "--once", "--out", out.toString(), "--check", "! grep -q bad \"$CONFIG_FILE\"",
-            "--exec", "cat \"$CONFIG_FILE\" >>'" + log + "' && test -e '" + directory.resolve("up") + "'"
+            "sync",
+            "web",
+            "--once",
+            "--out",
+            out.toString(),
+            "--check",
+            "! grep -q bad \"$CONFIG_FILE\"",
+            "--exec",
+            "cat \"$CONFIG_FILE\" >>'" + log + "' && test -e '" + directory.resolve("up") + "'"
         };
         put("web", "web.conf", "1");
 
@@ -212,7 +224,8 @@ class ConfigCommandTest {
 
         assertThat(log).hasContent("11");
         assertThat(out).hasContent("1");
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(out))).isEqualTo("rw-r-----");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(out)))
+                .isEqualTo("rw-r-----");
         assertThat(directory).isDirectoryNotContaining("glob:**/.*");
     }
 
@@ -220,7 +233,17 @@ class ConfigCommandTest {
     void sync_stopsACommandThatHangs() throws Exception {
         put("web", "web.conf", "1");
 
-        assertThat(config("sync", "web", "--once", "--out", file("out", ""), "--exec", "sleep 600", "--exec-timeout", "1s").err())
+        assertThat(config(
+                                "sync",
+                                "web",
+                                "--once",
+                                "--out",
+                                file("out", ""),
+                                "--exec",
+                                "sleep 600",
+                                "--exec-timeout",
+                                "1s")
+                        .err())
                 .contains("did not finish within 1 s");
     }
 }

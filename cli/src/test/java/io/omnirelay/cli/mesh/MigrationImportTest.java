@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.DomainRegistry;
 import java.io.IOException;
@@ -12,9 +14,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Imports from Consul and etcd. The inputs have the form that Consul 1.7 and etcdctl 3.4 write. */
 class MigrationImportTest {
@@ -55,7 +54,8 @@ class MigrationImportTest {
     }
 
     private Cli.Result config(String... args) {
-        return cli.run(Stream.concat(Stream.of("mesh", "config"), Stream.of(args)).toArray(String[]::new));
+        return cli.run(
+                Stream.concat(Stream.of("mesh", "config"), Stream.of(args)).toArray(String[]::new));
     }
 
     private String ok(String... args) {
@@ -71,7 +71,8 @@ class MigrationImportTest {
         ok("import", "--from", source, "--prefix", "config/", export);
         ok("import", "--from", source, "--prefix", "/config/", "-f", export);
 
-        assertThat(ok("list", "-o", "name").lines()).containsExactly("empty", "orders.application.yml", "orders.greeting");
+        assertThat(ok("list", "-o", "name").lines())
+                .containsExactly("empty", "orders.application.yml", "orders.greeting");
         assertThat(ok("get", "orders.application.yml")).isEqualTo("# orders\nserver:\n  port: 8080\n");
         assertThat(ok("get", "orders.application.yml", "--key", "server.port")).isEqualTo("8080\n");
         assertThat(ok("get", "empty")).isEmpty();
@@ -88,7 +89,12 @@ class MigrationImportTest {
         assertThat(config("import", "--from", "consul-kv", export).err())
                 .contains("would both be named a.b", "logo has a value that is not UTF-8");
         assertThat(config("import", "--from", "etcd", export).err()).contains("etcdctl get --prefix");
-        assertThat(config("import", "--from", "etcd", file("part.json", ETCD.replace("\"count\"", "\"more\":true,\"count\""))).err())
+        assertThat(config(
+                                "import",
+                                "--from",
+                                "etcd",
+                                file("part.json", ETCD.replace("\"count\"", "\"more\":true,\"count\"")))
+                        .err())
                 .contains("--limit");
         assertThat(ok("list", "-o", "name")).isEmpty();
 
@@ -117,11 +123,13 @@ class MigrationImportTest {
 
     @Test
     void consulService_withoutAddress_orInHcl_isRefusedWithTheNextStep() throws Exception {
-        assertThat(cli.run("mesh", "import", file("db.json", "{\"service\": {\"name\": \"db\", \"port\": 5432}}")).err())
+        assertThat(cli.run("mesh", "import", file("db.json", "{\"service\": {\"name\": \"db\", \"port\": 5432}}"))
+                        .err())
                 .contains("db has no address", "--node-address");
         cli.ok("mesh", "import", directory.resolve("db.json").toString(), "--node-address", "::1");
         assertThat(cli.ok("mesh", "peers", "get", "db", "--json")).contains("[::1]:5432");
-        assertThat(cli.run("mesh", "import", file("db.hcl", "service {\n  name = \"db\"\n}\n")).err())
+        assertThat(cli.run("mesh", "import", file("db.hcl", "service {\n  name = \"db\"\n}\n"))
+                        .err())
                 .contains("HCL", "/v1/agent/services");
     }
 }

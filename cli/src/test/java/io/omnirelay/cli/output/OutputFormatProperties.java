@@ -1,5 +1,7 @@
 package io.omnirelay.cli.output;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.google.protobuf.Message;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
@@ -22,23 +24,42 @@ import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-
 /** Long, empty and non-ASCII values survive every output format. */
 class OutputFormatProperties {
     @Provide
     Arbitrary<String> texts() {
         Arbitrary<String> pieces = Arbitraries.of(
-                "", "a", "key: 1.10", " ", "\n", "\n", "\r\n", "\t", "#", "# end", "---", "\"", "\\", "}", "é", "東京", "😀",
-                "\u0085", "\u001b[2J", "\uFEFF", "x".repeat(20_000), "word ".repeat(2_000));
+                "",
+                "a",
+                "key: 1.10",
+                " ",
+                "\n",
+                "\n",
+                "\r\n",
+                "\t",
+                "#",
+                "# end",
+                "---",
+                "\"",
+                "\\",
+                "}",
+                "é",
+                "東京",
+                "😀",
+                "\u0085",
+                "\u001b[2J",
+                "\uFEFF",
+                "x".repeat(20_000),
+                "word ".repeat(2_000));
         return pieces.list().ofMaxSize(8).map(parts -> String.join("", parts));
     }
 
     private static ConfigDocument document(String text) {
         return ConfigDocument.newBuilder()
                 .setName("a")
-                .setText(ConfigText.newBuilder().setFormat(ConfigFormat.CONFIG_FORMAT_TEXT).setContent(text))
+                .setText(ConfigText.newBuilder()
+                        .setFormat(ConfigFormat.CONFIG_FORMAT_TEXT)
+                        .setContent(text))
                 .build();
     }
 
@@ -54,7 +75,8 @@ class OutputFormatProperties {
     void exports_inYamlAndJson_areReadBackExactly(@ForAll("texts") String text) {
         ConfigDocument config = document(text);
         String yaml = "apiVersion: meshkit.io/v1\nkind: Mesh\nconfig:\n" + Json.item(Json.yaml(config)) + "\n# end\n";
-        String json = "{\"apiVersion\": \"meshkit.io/v1\", \"kind\": \"Mesh\", \"config\": [" + Json.line(config) + "]}";
+        String json =
+                "{\"apiVersion\": \"meshkit.io/v1\", \"kind\": \"Mesh\", \"config\": [" + Json.line(config) + "]}";
         for (String export : List.of(yaml, json)) {
             List<Message> read = new ArrayList<>();
             InputStream input = new ByteArrayInputStream(export.getBytes(StandardCharsets.UTF_8));
@@ -78,7 +100,10 @@ class OutputFormatProperties {
 
     @Property(seed = "47", tries = 200)
     void tablesAndDetails_keepTheirRows_andShowNoControlCharacters(@ForAll("texts") String text) {
-        Table<String> table = Table.<String>builder().name("NAME", row -> "row").prose("TEXT", row -> row).build();
+        Table<String> table = Table.<String>builder()
+                .name("NAME", row -> "row")
+                .prose("TEXT", row -> row)
+                .build();
         String rows = printed(streams -> table.print(List.of(text, text), streams));
         String details = printed(streams -> Details.print(document(text), streams));
 
@@ -88,10 +113,12 @@ class OutputFormatProperties {
     }
 
     @Property(seed = "47", tries = 200)
-    void unifiedDiff_isEmptyExactlyForEqualTexts_andItsLinesAreMarked(@ForAll("texts") String old, @ForAll("texts") String next) {
+    void unifiedDiff_isEmptyExactlyForEqualTexts_andItsLinesAreMarked(
+            @ForAll("texts") String old, @ForAll("texts") String next) {
         String diff = UnifiedDiff.of("a", old, "b", next);
 
         assertThat(diff.isEmpty()).isEqualTo(old.equals(next));
-        assertThat(diff.isEmpty() ? List.<String>of() : List.of(diff.split("\n"))).allMatch(line -> "-+@ \\".indexOf(line.charAt(0)) >= 0);
+        assertThat(diff.isEmpty() ? List.<String>of() : List.of(diff.split("\n")))
+                .allMatch(line -> "-+@ \\".indexOf(line.charAt(0)) >= 0);
     }
 }

@@ -1,20 +1,15 @@
 package io.meshkit.domain.config;
 
-import java.nio.charset.StandardCharsets;
-
-import java.util.List;
-
-import java.util.Map;
-
-import io.meshkit.v1.ConfigFormat;
-
-import io.meshkit.v1.ConfigText;
-
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.v1.ConfigFormat;
+import io.meshkit.v1.ConfigText;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 
 /** Checks a document against the limits and rejects values that JSON cannot represent. */
 final class ConfigChecks {

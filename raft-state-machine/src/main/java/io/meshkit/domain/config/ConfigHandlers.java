@@ -1,32 +1,25 @@
 package io.meshkit.domain.config;
 
-import io.meshkit.domain.kernel.FeatureLevel;
-
-import io.meshkit.domain.validation.Errors;
-
-import io.meshkit.api.ErrorCode;
-
-import java.util.Map;
-
-import io.meshkit.v1.ConfigFormat;
-
-import io.meshkit.v1.PutConfigRequest;
-
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
-import com.google.protobuf.Struct;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.records.ConfigKind;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Labels;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.PatchConfigRequest;
+import io.meshkit.v1.PutConfigRequest;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The RPCs on config documents. */

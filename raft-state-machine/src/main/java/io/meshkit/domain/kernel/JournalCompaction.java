@@ -1,7 +1,6 @@
 package io.meshkit.domain.kernel;
 
 import io.meshkit.domain.records.ConfigHistory;
-
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;

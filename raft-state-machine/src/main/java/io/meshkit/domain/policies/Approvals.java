@@ -1,9 +1,5 @@
 package io.meshkit.domain.policies;
 
-import java.nio.charset.StandardCharsets;
-
-import io.meshkit.v1.PutConfigRequest;
-
 import static io.meshkit.domain.records.ApprovalKind.APPROVAL;
 
 import com.google.protobuf.TextFormat;
@@ -22,6 +18,8 @@ import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.Approval;
 import io.meshkit.v1.ApprovalVote;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.PutConfigRequest;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,29 +1,22 @@
 package io.meshkit.domain.query;
 
-import io.meshkit.domain.records.ConfigHistory;
-
-import io.meshkit.domain.validation.Errors;
-
-import io.meshkit.api.ErrorCode;
-
-import io.meshkit.v1.GetConfigVersionResponse;
-
-import io.meshkit.v1.GetConfigVersionRequest;
-
-import io.meshkit.v1.ListConfigHistoryResponse;
-
-import io.meshkit.v1.ListConfigHistoryRequest;
-
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.QueryResult;
+import io.meshkit.domain.records.ConfigHistory;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
+import io.meshkit.v1.GetConfigVersionRequest;
+import io.meshkit.v1.GetConfigVersionResponse;
+import io.meshkit.v1.ListConfigHistoryRequest;
+import io.meshkit.v1.ListConfigHistoryResponse;
 import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.ListConfigResponse;
 import java.util.List;
@@ -59,7 +52,11 @@ public final class ConfigQueries {
     private static QueryResult version(StoreView view, GetConfigVersionRequest request, Check check) {
         long revision = request.getRevision();
         check.id("name", request.getName())
-                .that(revision > 0, "revision", "revision is " + revision, "use a revision from the document's history");
+                .that(
+                        revision > 0,
+                        "revision",
+                        "revision is " + revision,
+                        "use a revision from the document's history");
         if (!check.isClean()) {
             return Gets.refused(check);
         }

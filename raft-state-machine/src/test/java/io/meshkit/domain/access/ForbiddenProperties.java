@@ -1,9 +1,5 @@
 package io.meshkit.domain.access;
 
-import io.meshkit.v1.ConfigText;
-
-import io.meshkit.v1.PutConfigRequest;
-
 import static io.meshkit.domain.Registry.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,6 +18,7 @@ import io.meshkit.v1.ApproveRebalancePlanRequest;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.CancelRebalancePlanRequest;
 import io.meshkit.v1.ClaimShardsRequest;
+import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.CreateRebalancePlanRequest;
 import io.meshkit.v1.Credential;
 import io.meshkit.v1.DeleteActionPolicyRequest;
@@ -39,6 +36,7 @@ import io.meshkit.v1.PauseRebalancePlanRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Permission;
 import io.meshkit.v1.PutActionPolicyRequest;
+import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
@@ -151,7 +149,10 @@ class ForbiddenProperties {
                     .setNamespace(ShardFleet.NS)
                     .build(),
             Make.shard(ShardFleet.NS, "s", ""),
-            PutConfigRequest.newBuilder().setName("a").setText(ConfigText.newBuilder().setContent("x")).build(),
+            PutConfigRequest.newBuilder()
+                    .setName("a")
+                    .setText(ConfigText.newBuilder().setContent("x"))
+                    .build(),
             CreateRebalancePlanRequest.newBuilder()
                     .setNamespace(ShardFleet.NS)
                     .addMoves(RebalanceMove.newBuilder().setShardId("s").setToNodeId("p"))

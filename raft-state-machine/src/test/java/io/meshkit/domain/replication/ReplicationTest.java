@@ -1,11 +1,5 @@
 package io.meshkit.domain.replication;
 
-import io.meshkit.domain.records.ConfigHistory;
-
-import io.meshkit.v1.ConfigText;
-
-import io.meshkit.v1.PutConfigRequest;
-
 import static io.meshkit.domain.records.PeerKind.PEER;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,12 +12,14 @@ import io.meshkit.domain.TransactHandlerTest;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.query.WatchFilter;
+import io.meshkit.domain.records.ConfigHistory;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CampaignResponse;
+import io.meshkit.v1.ConfigText;
 import io.meshkit.v1.CreateRebalancePlanRequest;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FenceWritesRequest;
@@ -34,6 +30,7 @@ import io.meshkit.v1.LeaveReplicationRequest;
 import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Region;
@@ -74,14 +71,21 @@ class ReplicationTest {
     @Test
     void textDocument_isReplicated_withItsHistory() {
         for (String content : List.of("a", "b")) {
-            mesh.accept("eu", PutConfigRequest.newBuilder().setName("app").setText(ConfigText.newBuilder().setContent(content.repeat(512 << 10))).build());
+            mesh.accept(
+                    "eu",
+                    PutConfigRequest.newBuilder()
+                            .setName("app")
+                            .setText(ConfigText.newBuilder().setContent(content.repeat(512 << 10)))
+                            .build());
         }
         mesh.settle();
 
         assertThat(mesh.records("us")).isEqualTo(mesh.records("eu"));
         assertThat(ConfigHistory.of(mesh.store("us"), "app").stream().map(ConfigHistory.Version::config))
                 .hasSize(2)
-                .containsExactlyElementsOf(ConfigHistory.of(mesh.store("eu"), "app").stream().map(ConfigHistory.Version::config).toList());
+                .containsExactlyElementsOf(ConfigHistory.of(mesh.store("eu"), "app").stream()
+                        .map(ConfigHistory.Version::config)
+                        .toList());
     }
 
     @Test

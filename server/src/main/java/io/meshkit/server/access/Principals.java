@@ -1,7 +1,5 @@
 package io.meshkit.server.access;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.options.Scope;
@@ -10,8 +8,8 @@ import io.meshkit.server.config.Raw;
 import io.meshkit.server.config.YamlSource;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.SeedAccessRequest;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;

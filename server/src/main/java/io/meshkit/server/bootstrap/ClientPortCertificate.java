@@ -1,7 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
 
 import io.meshkit.raft.Replica;
@@ -11,8 +9,8 @@ import io.omnirelay.pki.CredentialFiles;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;

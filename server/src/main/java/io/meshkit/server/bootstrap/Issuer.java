@@ -1,7 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
@@ -9,6 +7,7 @@ import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;

@@ -1,7 +1,5 @@
 package io.meshkit.server.bootstrap;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
 
 import com.google.protobuf.ByteString;
@@ -26,8 +24,8 @@ import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CredentialFiles;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SigningRequest;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;

@@ -1,11 +1,8 @@
 package io.meshkit.server.config;
 
 import io.omnirelay.transport.internal.TextFiles;
-
 import io.omnirelay.transport.json.Suggestions;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the variables of a file by the rules of Docker Compose's {@code .env}, which docs/deploying.md summarizes. */
 final class EnvironmentFile {
     private static final Pattern SKIPPED = Pattern.compile("(?:\\s|#.*)*+", Pattern.UNIX_LINES);
-    private static final Pattern NAME = Pattern.compile("(?:export\\h+)?([\\w.\\[\\]-]+)\\h*(?:([=:])\\h*|(?=\\n|\\z))");
+    private static final Pattern NAME =
+            Pattern.compile("(?:export\\h+)?([\\w.\\[\\]-]+)\\h*(?:([=:])\\h*|(?=\\n|\\z))");
     private static final Pattern QUOTED = Pattern.compile("(?s)\"((?:[^\"\\\\]|\\\\.)*+)\"|'((?:[^'\\\\]|\\\\.)*+)'");
     private static final Pattern REST_OF_LINE = Pattern.compile("[^\\n]*");
     private static final String REFERENCE = "\\$(?:(?<dollar>\\$)|(?<bare>[A-Za-z_]\\w*)"

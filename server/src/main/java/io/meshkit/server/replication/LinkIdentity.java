@@ -1,7 +1,5 @@
 package io.meshkit.server.replication;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
@@ -14,8 +12,8 @@ import io.meshkit.v1.Region;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,5 @@
 package io.meshkit.server.wiring;
 
-import io.meshkit.server.policy.PolicyEndpoints;
-
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -10,6 +8,7 @@ import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.experiments.Disturbance;
 import io.meshkit.server.observe.RequestObserver;
+import io.meshkit.server.policy.PolicyEndpoints;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.tracing.Tracing;
 import io.omnirelay.transport.Cors;

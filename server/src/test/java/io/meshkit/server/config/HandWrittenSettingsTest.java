@@ -1,5 +1,8 @@
 package io.meshkit.server.config;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,9 +13,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Settings files as people write and save them. */
 class HandWrittenSettingsTest {
@@ -34,8 +34,8 @@ class HandWrittenSettingsTest {
     @ParameterizedTest
     @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
     void environmentFile_withByteOrderMark_keepsItsFirstSetting(String charset) throws Exception {
-        Effective values =
-                load("\uFEFFOMNIRELAY_TLS_CLIENT_MTLS_HTTPS=required\r\nOMNIRELAY_LOG_LEVEL=debug\r\n".getBytes(charset));
+        Effective values = load(
+                "\uFEFFOMNIRELAY_TLS_CLIENT_MTLS_HTTPS=required\r\nOMNIRELAY_LOG_LEVEL=debug\r\n".getBytes(charset));
 
         assertThat(values.text("tls.client.mtls-https")).isEqualTo("required");
         assertThat(values.text("log.level")).isEqualTo("debug");
@@ -43,10 +43,7 @@ class HandWrittenSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     ="prod" # name        | prod
                     =prod # name          | prod
                     =prod#1               | prod#1
@@ -76,7 +73,8 @@ class HandWrittenSettingsTest {
 
     @Test
     void unknownNames_andUnsetVariables_areWarnedAbout() throws Exception {
-        assertThat(load("OMNIRELAY_LOGLEVEL=debug\nomnirelay_log_level=debug\nOTHER=$UNSET\n").warnings())
+        assertThat(load("OMNIRELAY_LOGLEVEL=debug\nomnirelay_log_level=debug\nOTHER=$UNSET\n")
+                        .warnings())
                 .hasSize(3)
                 .anyMatch(warning -> warning.startsWith("node.env:1: OMNIRELAY_LOGLEVEL is not a setting"))
                 .anyMatch(warning -> warning.startsWith("node.env:2: ") && warning.endsWith("OMNIRELAY_LOG_LEVEL?"))
@@ -85,7 +83,8 @@ class HandWrittenSettingsTest {
 
     @Test
     void switchesAndChoices_ignoreCase() throws Exception {
-        Effective values = load("OMNIRELAY_LOG_LEVEL=DEBUG\nOMNIRELAY_HTTP3_ENABLED=FALSE\nOMNIRELAY_LISTEN_HTTPS_PORT=\"9440\"");
+        Effective values =
+                load("OMNIRELAY_LOG_LEVEL=DEBUG\nOMNIRELAY_HTTP3_ENABLED=FALSE\nOMNIRELAY_LISTEN_HTTPS_PORT=\"9440\"");
 
         assertThat(values.text("log.level")).isEqualTo("debug");
         assertThat(values.text("http3.enabled")).isEqualTo("false");

@@ -16,7 +16,8 @@ public final class TextFiles {
     public static String read(Path file) throws IOException {
         byte[] bytes = Files.readAllBytes(file);
         try {
-            String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
+            String text =
+                    charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
         } catch (CharacterCodingException e) {
             throw new IOException("the file is not in UTF-8; save it with that encoding", e);

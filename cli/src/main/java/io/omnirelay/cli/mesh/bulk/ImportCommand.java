@@ -1,14 +1,9 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.mesh.MeshCommand;
-import io.omnirelay.cli.ops.imports.Importer.OnExisting;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 
 /** {@code omnirelay mesh import}. */
@@ -37,6 +32,7 @@ public final class ImportCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return flags.run(mesh, file, mode.onExisting(), mode.dryRun, mode.dryRun).exitCode();
+        return flags.run(mesh, file, mode.onExisting(), mode.dryRun, mode.dryRun)
+                .exitCode();
     }
 }

@@ -1,16 +1,12 @@
 package io.omnirelay.cli.mesh.bulk;
 
-import io.omnirelay.cli.file.Records;
-import java.util.function.Supplier;
-
 import io.meshkit.v1.MutationOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.OptionValues;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.file.MeshFile;
-import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.ops.imports.ImportResult.Fate;
 import io.omnirelay.cli.ops.imports.ImportRun;
@@ -24,10 +20,10 @@ import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -79,7 +75,13 @@ final class ImportFlags {
      * @param detailed report each record that changes
      * @return the results of all records
      */
-    ImportSummary run(MeshCommand mesh, String file, Supplier<Records> source, OnExisting onExisting, boolean dryRun, boolean detailed) {
+    ImportSummary run(
+            MeshCommand mesh,
+            String file,
+            Supplier<Records> source,
+            OnExisting onExisting,
+            boolean dryRun,
+            boolean detailed) {
         if (concurrency < 1 || concurrency > 1024) {
             throw OptionValues.invalid("--concurrency", Integer.toString(concurrency), "a number from 1 to 1024");
         }

@@ -1,14 +1,13 @@
 package io.omnirelay.cli.mesh.bulk;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.file.RecordKind;
 import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.output.Streams;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

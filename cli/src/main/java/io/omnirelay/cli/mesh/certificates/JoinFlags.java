@@ -1,7 +1,5 @@
 package io.omnirelay.cli.mesh.certificates;
 
-import io.omnirelay.transport.internal.TextFiles;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
@@ -9,11 +7,11 @@ import io.meshkit.client.JoinTicket;
 import io.omnirelay.cli.common.OptionValues;
 import io.omnirelay.cli.output.FileTrouble;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.transport.internal.TextFiles;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,28 +1,26 @@
 package io.omnirelay.cli.mesh.config;
 
 import com.google.protobuf.Message;
-import com.google.protobuf.Value;
-import io.meshkit.client.ConfigValues;
-import io.meshkit.v1.GetConfigVersionResponse;
-import io.meshkit.v1.ListConfigHistoryRequest;
-import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.file.ConfigContent;
-import io.omnirelay.cli.output.Streams;
-
 import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.DeleteConfigRequest;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
+import io.meshkit.v1.GetConfigVersionResponse;
+import io.meshkit.v1.ListConfigHistoryRequest;
 import io.meshkit.v1.ListConfigRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PatchConfigRequest;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.file.StructReader;
 import io.omnirelay.cli.file.YamlText;
 import io.omnirelay.cli.mesh.ListFlags;
@@ -33,8 +31,8 @@ import io.omnirelay.cli.mesh.WatchFlag;
 import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.mesh.watch.Watched;
 import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -87,7 +85,8 @@ public final class ConfigCommand {
 
     @Command(
             aliases = "show",
-            description = "Shows one document. Of a text document it prints the exact text; -o wide shows its metadata too.")
+            description =
+                    "Shows one document. Of a text document it prints the exact text; -o wide shows its metadata too.")
     int get(
             @Parameters(paramLabel = "NAME", defaultValue = "mesh", description = NAME) String name,
             @Option(
@@ -110,7 +109,8 @@ public final class ConfigCommand {
             if (key == null) {
                 mesh.print(response, () -> show(config));
             } else {
-                Value value = Value.newBuilder().setStringValue(value(config, key)).build();
+                Value value =
+                        Value.newBuilder().setStringValue(value(config, key)).build();
                 mesh.print(value, () -> mesh.streams().out().println(value.getStringValue()));
             }
         }
@@ -190,7 +190,9 @@ public final class ConfigCommand {
         return StructReader.parse(
                 source,
                 text,
-                key -> mesh.streams().note(source + ": " + key + " has no value, so the patch removes it; write \"\" for an empty string"));
+                key -> mesh.streams()
+                        .note(source + ": " + key
+                                + " has no value, so the patch removes it; write \"\" for an empty string"));
     }
 
     @IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
@@ -205,7 +207,11 @@ public final class ConfigCommand {
                 "1:A server would not start: there are violations."
             })
     int validate(
-            @Option(names = {"-f", "--config"}, paramLabel = "FILE", description = "The server's YAML file.") @Nullable
+            @Option(
+                            names = {"-f", "--config"},
+                            paramLabel = "FILE",
+                            description = "The server's YAML file.")
+                    @Nullable
                     String config,
             @Option(
                             names = "--set",

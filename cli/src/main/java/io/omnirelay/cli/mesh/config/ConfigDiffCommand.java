@@ -13,6 +13,7 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.UnifiedDiff;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -39,7 +40,11 @@ public final class ConfigDiffCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = ConfigCommand.NAME)
     String name;
 
-    @Parameters(index = "1..2", arity = "0..2", paramLabel = "REVISION", description = "The old version, and the new one.")
+    @Parameters(
+            index = "1..2",
+            arity = "0..2",
+            paramLabel = "REVISION",
+            description = "The old version, and the new one.")
     List<Long> revisions = new ArrayList<>();
 
     @Option(
@@ -68,7 +73,9 @@ public final class ConfigDiffCommand implements Callable<Integer> {
             if (file == null && revisions.isEmpty()) {
                 List<ConfigVersion> history = session.call(
                                 ConfigServiceGrpc.getListConfigHistoryMethod(),
-                                ListConfigHistoryRequest.newBuilder().setName(name).build())
+                                ListConfigHistoryRequest.newBuilder()
+                                        .setName(name)
+                                        .build())
                         .getVersionsList();
                 return show(side(documents, history, 1), side(documents, history, 0));
             }
@@ -92,7 +99,10 @@ public final class ConfigDiffCommand implements Callable<Integer> {
         Streams streams = config.mesh.streams();
         String text = ConfigContent.read(path, streams.in(), streams::note);
         return new Side(
-                path, old.hasText() ? text : ConfigContent.text(ConfigContent.parse(name, ConfigContent.STRUCTURED, path, text)));
+                path,
+                old.hasText()
+                        ? text
+                        : ConfigContent.text(ConfigContent.parse(name, ConfigContent.STRUCTURED, path, text)));
     }
 
     private int show(Side old, Side next) {
@@ -102,8 +112,12 @@ public final class ConfigDiffCommand implements Callable<Integer> {
         if (format == Format.TABLE) {
             UnifiedDiff.print(diff, streams);
         } else {
-            String json = "{\"from\": %s, \"to\": %s, \"diff\": %s}"
-                    .formatted(Json.quote(old.label()), Json.quote(next.label()), Json.quote(diff));
+            String json = String.format(
+                    Locale.ROOT,
+                    "{\"from\": %s, \"to\": %s, \"diff\": %s}",
+                    Json.quote(old.label()),
+                    Json.quote(next.label()),
+                    Json.quote(diff));
             streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
         }
         return diff.isEmpty() ? 0 : 1;

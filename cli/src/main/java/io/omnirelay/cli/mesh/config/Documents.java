@@ -1,10 +1,9 @@
 package io.omnirelay.cli.mesh.config;
 
-import io.meshkit.v1.ConfigMutationResponse;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigVersionRequest;
@@ -34,7 +33,10 @@ record Documents(MeshCommand mesh, Session session) {
     GetConfigVersionResponse version(String name, long revision) {
         return session.call(
                 ConfigServiceGrpc.getGetConfigVersionMethod(),
-                GetConfigVersionRequest.newBuilder().setName(name).setRevision(revision).build());
+                GetConfigVersionRequest.newBuilder()
+                        .setName(name)
+                        .setRevision(revision)
+                        .build());
     }
 
     /** The document that a write would replace; null if there is none, or if the caller may only write it. */
@@ -51,7 +53,8 @@ record Documents(MeshCommand mesh, Session session) {
     }
 
     /** Writes the content and shows the result. If nothing is changed yet, it also shows what would change. */
-    ConfigMutationResponse write(PutConfigRequest.Builder request, @Nullable ConfigDocument replaced, MutationFlags flags) {
+    ConfigMutationResponse write(
+            PutConfigRequest.Builder request, @Nullable ConfigDocument replaced, MutationFlags flags) {
         var method = ConfigServiceGrpc.getPutConfigMethod();
         ConfigMutationResponse response = session.call(method, request.build(), flags.options());
         mesh.shown(method, response);

@@ -26,7 +26,8 @@ import picocli.CommandLine.ParentCommand;
 /** {@code omnirelay mesh config edit}. */
 @Command(
         name = "edit",
-        description = "Opens a document in $$VISUAL or $$EDITOR, and saves it unless someone else has changed it meanwhile.",
+        description =
+                "Opens a document in $$VISUAL or $$EDITOR, and saves it unless someone else has changed it meanwhile.",
         footer = {"", "A structured document is edited as YAML. If the edit cannot be saved, its file is kept."})
 @SuppressWarnings("NullAway.Init") // Set by picocli.
 public final class EditCommand implements Callable<Integer> {
@@ -49,8 +50,8 @@ public final class EditCommand implements Callable<Integer> {
             Path file = Files.createTempFile("omnirelay-" + name + "-", extension(before));
             Files.writeString(file, ConfigContent.text(before));
             streams.flush();
-            Optional<String> failure = ShellCommand.interactive(
-                    editor + " \"$CONFIG_FILE\"", Map.of("CONFIG_FILE", file.toString()));
+            Optional<String> failure =
+                    ShellCommand.interactive(editor + " \"$CONFIG_FILE\"", Map.of("CONFIG_FILE", file.toString()));
             try {
                 save(new Documents(config.mesh, session), before, file, failure);
             } catch (RegistryException e) {
@@ -92,14 +93,20 @@ public final class EditCommand implements Callable<Integer> {
                     ErrorCode.INVALID_REQUEST, "the editor " + editorFailure.get(), "Nothing was changed.");
         }
         if (isUnchanged || text.isBlank()) {
-            config.mesh.text().println("config " + name + ": edit cancelled, the file is " + (isUnchanged ? "unchanged" : "empty"));
+            config.mesh
+                    .text()
+                    .println("config " + name + ": edit cancelled, the file is "
+                            + (isUnchanged ? "unchanged" : "empty"));
             return;
         }
         if (flags.ifMatch.isEmpty()) {
             flags.ifMatch = Long.toString(before.getMeta().getModRevision());
         }
         ConfigDocument after = ConfigContent.parse(name, ConfigContent.formatName(before), file.toString(), text);
-        String approval = documents.write(RecordVerbs.put(after), before, flags).getResult().getApprovalId();
+        String approval = documents
+                .write(RecordVerbs.put(after), before, flags)
+                .getResult()
+                .getApprovalId();
         if (flags.changesNothing()) {
             streams.note("to save the edit, run this with the same --reason and --ticket: " + put(file) + " --if-match "
                     + ShellWord.of(flags.ifMatch) + (approval.isEmpty() ? "" : " --approval " + approval));
@@ -113,8 +120,8 @@ public final class EditCommand implements Callable<Integer> {
         long revision = before.getMeta().getModRevision();
         if (cause.code() == ErrorCode.REVISION_MISMATCH) {
             detail.setMessage("someone else changed config " + name + " while you were editing it")
-                    .setHint("Your edit is kept in " + file + ". See their change with: omnirelay mesh config diff " + name
-                            + " " + revision + "\nMerge it into your file, and then run: " + put(file));
+                    .setHint("Your edit is kept in " + file + ". See their change with: omnirelay mesh config diff "
+                            + name + " " + revision + "\nMerge it into your file, and then run: " + put(file));
         } else {
             detail.setHint(detail.getHint() + "\nYour edit is kept in " + file + ". Save it with: " + put(file)
                     + " --if-match " + revision);

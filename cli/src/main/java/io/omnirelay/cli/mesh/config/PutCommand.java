@@ -48,8 +48,9 @@ public final class PutCommand implements Callable<Integer> {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "yaml, json, properties or text (not checked) for a text document; structured for a JSON object"
-                    + " that can be patched. Default for a new document: by the file's extension.")
+            description =
+                    "yaml, json, properties or text (not checked) for a text document; structured for a JSON object"
+                            + " that can be patched. Default for a new document: by the file's extension.")
     @Nullable
     String format;
 
@@ -94,7 +95,9 @@ public final class PutCommand implements Callable<Integer> {
         }
         String kept = ConfigContent.formatName(replaced);
         boolean fits = replaced.hasText()
-                ? isUnknown || kept.equals("text") || ofFile == replaced.getText().getFormat()
+                ? isUnknown
+                        || kept.equals("text")
+                        || ofFile == replaced.getText().getFormat()
                 : ofFile != ConfigFormat.CONFIG_FORMAT_PROPERTIES;
         if (!fits) {
             throw RegistryException.of(

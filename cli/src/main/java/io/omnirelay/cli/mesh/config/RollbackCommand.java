@@ -46,7 +46,8 @@ public final class RollbackCommand implements Callable<Integer> {
             // Labels stay as they are, except that a deleted document gets its own back.
             ConfigDocument replaced = documents.replaced(name);
             documents.write(
-                    RecordVerbs.put(old).putAllSetLabels(replaced == null ? old.getMeta().getLabelsMap() : Map.of()),
+                    RecordVerbs.put(old)
+                            .putAllSetLabels(replaced == null ? old.getMeta().getLabelsMap() : Map.of()),
                     replaced,
                     flags);
         }

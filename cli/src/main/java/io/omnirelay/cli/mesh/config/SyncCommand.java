@@ -71,13 +71,15 @@ public final class SyncCommand implements Callable<Integer> {
                 || !Files.isDirectory(directory)
                 || !Files.isWritable(directory)
                 || (Files.exists(target) && !Files.isRegularFile(target))) {
-            throw OptionValues.invalid("--out", out.toString(), "a regular file in a directory that exists and is writable");
+            throw OptionValues.invalid(
+                    "--out", out.toString(), "a regular file in a directory that exists and is writable");
         }
         if (name.isEmpty()) {
             throw OptionValues.missing("NAME", "the name of a document");
         }
         Streams streams = config.mesh.streams();
-        SyncedFile file = new SyncedFile(out, check, exec, OptionValues.duration("--exec-timeout", execTimeout), streams);
+        SyncedFile file =
+                new SyncedFile(out, check, exec, OptionValues.duration("--exec-timeout", execTimeout), streams);
         try (Session session = config.mesh.session()) {
             if (once) {
                 ConfigDocument document = new Documents(config.mesh, session).read(name, null);

@@ -1,15 +1,14 @@
 package io.omnirelay.cli.mesh.diagnostics;
 
+import io.meshkit.v1.GetCapacityRequest;
 import io.meshkit.v1.GetCapacityResponse;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.doctor.Quantity;
+import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.output.Table;
 import java.util.ArrayList;
 import java.util.List;
-
-import io.meshkit.v1.GetCapacityRequest;
-import io.meshkit.v1.QuorumServiceGrpc;
-import io.omnirelay.cli.common.IgnoredOptions;
-import io.omnirelay.cli.mesh.MeshCommand;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ParentCommand;
@@ -38,31 +37,36 @@ public final class CapacityCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        return mesh.view(
-                QuorumServiceGrpc.getGetCapacityMethod(),
-                GetCapacityRequest.getDefaultInstance(),
-                this::show);
+        return mesh.view(QuorumServiceGrpc.getGetCapacityMethod(), GetCapacityRequest.getDefaultInstance(), this::show);
     }
 
     private void show(GetCapacityResponse capacity) {
         List<Row> rows = new ArrayList<>();
-        capacity.getRecordsList().forEach(kind -> rows.add(count("records/" + kind.getKind(), kind.getRecords(), kind.getRecordsMax())));
-        capacity.getNamespacesList().forEach(each -> rows.add(count("shards/" + each.getNamespace(), each.getShards(), each.getShardsMax())));
+        capacity.getRecordsList()
+                .forEach(kind -> rows.add(count("records/" + kind.getKind(), kind.getRecords(), kind.getRecordsMax())));
+        capacity.getNamespacesList()
+                .forEach(each ->
+                        rows.add(count("shards/" + each.getNamespace(), each.getShards(), each.getShardsMax())));
         var journal = capacity.getJournal();
-        long revisions = journal.getOldestRevision() == 0 ? 0 : journal.getNewestRevision() - journal.getOldestRevision() + 1;
+        long revisions =
+                journal.getOldestRevision() == 0 ? 0 : journal.getNewestRevision() - journal.getOldestRevision() + 1;
         // A restore makes revisions jump, and their range then says nothing about the number of entries.
         if (revisions <= journal.getBytes()) {
             rows.add(count("journal/revisions", revisions, journal.getRevisionsMax()));
         }
         rows.add(new Row("journal/size", journal.getBytes(), journal.getBytesMax(), true));
         rows.add(new Row("disk", capacity.getDataBytes(), capacity.getDataBytes() + capacity.getDiskFreeBytes(), true));
-        rows.add(count("calls", capacity.getAdmission().getCalls(), capacity.getAdmission().getCallsMax()));
+        rows.add(count(
+                "calls",
+                capacity.getAdmission().getCalls(),
+                capacity.getAdmission().getCallsMax()));
         rows.add(count("watches", capacity.getWatches(), capacity.getWatchesMax()));
         CAPACITY.print(rows, mesh.streams());
         mesh.streams().flush();
         mesh.streams()
                 .note("measured on " + capacity.getNode() + " at revision " + capacity.getRevision()
-                        + (capacity.getMoreNamespaces() ? "; more namespaces exist" : "") + "; -o yaml shows all limits");
+                        + (capacity.getMoreNamespaces() ? "; more namespaces exist" : "")
+                        + "; -o yaml shows all limits");
     }
 
     private static Row count(String resource, long used, long limit) {

@@ -1,25 +1,18 @@
 package io.omnirelay.cli.mesh.services;
 
 import io.meshkit.api.RegistryException;
-import io.meshkit.v1.GetServiceStatusRequest;
-import io.meshkit.v1.ServiceStatus;
-import io.omnirelay.cli.output.Format;
-import io.omnirelay.cli.output.Streams;
-import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
-
 import io.meshkit.v1.DeleteServiceRequest;
 import io.meshkit.v1.DiscoveryServiceGrpc;
 import io.meshkit.v1.GetServiceRequest;
 import io.meshkit.v1.GetServiceResponse;
+import io.meshkit.v1.GetServiceStatusRequest;
 import io.meshkit.v1.GetServiceStatusResponse;
 import io.meshkit.v1.ListServicesRequest;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PutServiceRequest;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceStatus;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
@@ -27,7 +20,13 @@ import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
 import io.omnirelay.cli.mesh.tables.ServiceTexts;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Streams;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -114,7 +113,8 @@ public final class ServicesCommand {
 
     @Command(
             description = "Lists the services in order of name, including peer roles that have no service record.",
-            footer = {"", "For scripts, -o json, yaml and name list only the records; services status has all services."})
+            footer = {"", "For scripts, -o json, yaml and name list only the records; services status has all services."
+            })
     int list(
             @Mixin ListFlags flags,
             @Option(
@@ -133,7 +133,9 @@ public final class ServicesCommand {
                 .setSearch(Texts.of(search))
                 .build();
         // A role has no labels.
-        if (selector != null || mesh.global().format() != Format.TABLE || mesh.global().rows() == Streams.Rows.NAMES) {
+        if (selector != null
+                || mesh.global().format() != Format.TABLE
+                || mesh.global().rows() == Streams.Rows.NAMES) {
             return mesh.list(method, request, Service.class, ServiceTexts.SERVICES, flags);
         }
         try (Session session = mesh.session()) {
@@ -146,8 +148,11 @@ public final class ServicesCommand {
             String part = request.getSearch().toLowerCase(Locale.ROOT);
             roles(session).stream()
                     .filter(role -> role.toLowerCase(Locale.ROOT).contains(part))
-                    .forEach(role -> services.putIfAbsent(role, Service.newBuilder().setName(role).setRole(role).build()));
-            ServiceTexts.SERVICES.print(services.values().stream().limit(flags.limit).toList(), mesh.streams());
+                    .forEach(role -> services.putIfAbsent(
+                            role,
+                            Service.newBuilder().setName(role).setRole(role).build()));
+            ServiceTexts.SERVICES.print(
+                    services.values().stream().limit(flags.limit).toList(), mesh.streams());
         }
         return 0;
     }
@@ -155,14 +160,19 @@ public final class ServicesCommand {
     /** The peer roles that are services without a record; none if the caller may not ask for them. */
     private List<String> roles(Session session) {
         try {
-            return session.call(DiscoveryServiceGrpc.getGetServiceStatusMethod(), GetServiceStatusRequest.getDefaultInstance())
+            return session
+                    .call(
+                            DiscoveryServiceGrpc.getGetServiceStatusMethod(),
+                            GetServiceStatusRequest.getDefaultInstance())
                     .getServicesList()
                     .stream()
                     .filter(status -> !status.getHasRecord())
                     .map(ServiceStatus::getName)
                     .toList();
         } catch (RegistryException e) {
-            mesh.streams().note("services that exist only as peer roles are not shown: " + e.detail().getMessage());
+            mesh.streams()
+                    .note("services that exist only as peer roles are not shown: "
+                            + e.detail().getMessage());
             return List.of();
         }
     }

@@ -273,7 +273,10 @@ public final class ShardsCommand {
                     + " workers own.")
     int upsert(
             @Mixin ShardId id,
-            @Option(names = {"-f", "--file"}, paramLabel = "FILE", description = "Read the fields from a YAML or JSON file.")
+            @Option(
+                            names = {"-f", "--file"},
+                            paramLabel = "FILE",
+                            description = "Read the fields from a YAML or JSON file.")
                     @Nullable
                     String file,
             @Option(

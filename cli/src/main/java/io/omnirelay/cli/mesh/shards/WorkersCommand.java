@@ -190,7 +190,8 @@ public final class WorkersCommand {
     }
 
     @Command(
-            aliases = "delete", description = {
+            aliases = "delete",
+            description = {
                 "Removes a worker and revokes its lease. Other workers can claim its shards immediately,",
                 "so make sure that its process has stopped working on them."
             })

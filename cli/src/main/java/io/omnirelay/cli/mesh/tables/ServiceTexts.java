@@ -27,7 +27,10 @@ public final class ServiceTexts {
                             .collect(Collectors.joining(",")))
             .text("LOCALITY", service -> service.getLocalityValue() == 0 ? "" : Names.of(service.getLocality()))
             .text("SHARDS", Service::getShardNamespace)
-            .number("REVISION", service -> service.hasMeta() ? Long.toString(service.getMeta().getModRevision()) : "")
+            .number(
+                    "REVISION",
+                    service ->
+                            service.hasMeta() ? Long.toString(service.getMeta().getModRevision()) : "")
             .text("FROM", service -> service.hasMeta() ? "record" : "role")
             .build();
 

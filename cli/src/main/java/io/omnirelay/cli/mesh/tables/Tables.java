@@ -1,11 +1,9 @@
 package io.omnirelay.cli.mesh.tables;
 
-import io.meshkit.v1.ConfigVersion;
-import io.omnirelay.cli.file.ConfigContent;
-
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigVersion;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.Leadership;
 import io.meshkit.v1.NamespaceQuota;
@@ -16,6 +14,7 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardDiff;
 import io.meshkit.v1.ShardHistory;
+import io.omnirelay.cli.file.ConfigContent;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Table;
 import java.util.List;

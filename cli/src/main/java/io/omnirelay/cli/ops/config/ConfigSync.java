@@ -40,7 +40,8 @@ public final class ConfigSync {
      * @throws RegistryException if the registry refuses the watch
      */
     public void run(Session session) throws InterruptedException {
-        WatchConfigRequest request = session.reading(WatchConfigRequest.newBuilder().setName(name).build());
+        WatchConfigRequest request =
+                session.reading(WatchConfigRequest.newBuilder().setName(name).build());
         try (Informer<ConfigDocument> informer =
                 Informer.config(session.client(), request).handler(new Wake()).start()) {
             var unused = informer.awaitSynced(session.settings().deadline());
@@ -50,7 +51,10 @@ public final class ConfigSync {
                     throw failure.get();
                 }
                 Optional<ConfigDocument> config = informer.get(name);
-                note(informer.isStale() ? "the registry does not answer" : config.isEmpty() ? "config " + name + " does not exist" : "");
+                note(
+                        informer.isStale()
+                                ? "the registry does not answer"
+                                : config.isEmpty() ? "config " + name + " does not exist" : "");
                 if (config.isPresent()) {
                     update(config.get());
                 }
@@ -69,9 +73,10 @@ public final class ConfigSync {
 
     private void note(String trouble) {
         if (!trouble.equals(state)) {
-            streams.note(trouble.isEmpty()
-                    ? "following config " + name + " again"
-                    : trouble + "; " + file.file() + " stays as it is, and the sync continues");
+            streams.note(
+                    trouble.isEmpty()
+                            ? "following config " + name + " again"
+                            : trouble + "; " + file.file() + " stays as it is, and the sync continues");
         }
         state = trouble;
     }
@@ -92,7 +97,8 @@ public final class ConfigSync {
             Duration doubled = retryDelay == null ? IDLE : retryDelay.multipliedBy(2);
             retryDelay = doubled.compareTo(RETRY_MAX) < 0 ? doubled : RETRY_MAX;
             retryAtNanos = System.nanoTime() + retryDelay.toNanos();
-            streams.note(e.detail().getMessage() + ". " + e.detail().getHint() + " Retrying in " + retryDelay.toSeconds() + " s.");
+            streams.note(e.detail().getMessage() + ". " + e.detail().getHint() + " Retrying in "
+                    + retryDelay.toSeconds() + " s.");
         }
     }
 

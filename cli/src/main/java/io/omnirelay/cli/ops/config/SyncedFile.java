@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  * @param reload null: there is no such command
  * @param limit  for each run of either command
  */
-public record SyncedFile(Path file, @Nullable String check, @Nullable String reload, Duration limit, Streams streams) {
+public record SyncedFile(
+        Path file, @Nullable String check, @Nullable String reload, Duration limit, Streams streams) {
     /**
      * Makes the file match the document.
      *
@@ -74,7 +75,12 @@ public record SyncedFile(Path file, @Nullable String check, @Nullable String rel
         try {
             OutputFile.prepare(candidate, target, out -> out.writeBytes(content));
             if (check != null) {
-                run("--check", check, config, candidate, "The file is unchanged. Correct the document, or roll it back.");
+                run(
+                        "--check",
+                        check,
+                        config,
+                        candidate,
+                        "The file is unchanged. Correct the document, or roll it back.");
             }
             if (reload != null) {
                 Files.write(due, new byte[0]);
@@ -88,8 +94,8 @@ public record SyncedFile(Path file, @Nullable String check, @Nullable String rel
     private void run(String option, String command, ConfigDocument config, Path subject, String hint)
             throws InterruptedException {
         String revision = Long.toString(config.getMeta().getModRevision());
-        Map<String, String> variables = Map.of(
-                "CONFIG_NAME", config.getName(), "CONFIG_REVISION", revision, "CONFIG_FILE", subject.toString());
+        Map<String, String> variables =
+                Map.of("CONFIG_NAME", config.getName(), "CONFIG_REVISION", revision, "CONFIG_FILE", subject.toString());
         Optional<String> failure = ShellCommand.run(command, variables, limit);
         if (failure.isPresent()) {
             throw RegistryException.of(
@@ -99,7 +105,8 @@ public record SyncedFile(Path file, @Nullable String check, @Nullable String rel
 
     /** Prints what happened to the file. */
     public void report(ConfigDocument config, String what) {
-        streams.out().println(file + ": " + what + ", revision " + config.getMeta().getModRevision());
+        streams.out()
+                .println(file + ": " + what + ", revision " + config.getMeta().getModRevision());
         streams.flush();
     }
 }

@@ -1,11 +1,9 @@
 package io.omnirelay.cli.ops.imports;
 
-import io.omnirelay.cli.file.Records;
-
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.omnirelay.cli.file.MeshFile;
 import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.file.Reference;
 import io.omnirelay.cli.ops.imports.ImportResult.Fate;
 import io.omnirelay.cli.ops.imports.Importer.Placed;

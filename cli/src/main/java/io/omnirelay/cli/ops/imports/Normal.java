@@ -1,7 +1,5 @@
 package io.omnirelay.cli.ops.imports;
 
-import io.meshkit.v1.ConfigFormat;
-
 import com.google.protobuf.Message;
 import com.google.protobuf.NullValue;
 import com.google.protobuf.Struct;
@@ -9,6 +7,7 @@ import com.google.protobuf.Value;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigFormat;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;

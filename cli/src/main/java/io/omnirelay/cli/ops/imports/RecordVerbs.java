@@ -1,7 +1,5 @@
 package io.omnirelay.cli.ops.imports;
 
-import io.meshkit.v1.PutConfigRequest;
-
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
@@ -46,11 +44,11 @@ import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.NamespaceQuota;
 import io.meshkit.v1.PageRequest;
-import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PolicyServiceGrpc;
 import io.meshkit.v1.PutActionPolicyRequest;
+import io.meshkit.v1.PutConfigRequest;
 import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.PutQuotaRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;

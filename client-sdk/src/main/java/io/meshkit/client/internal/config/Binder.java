@@ -72,11 +72,14 @@ public final class Binder implements TypeAdapterFactory {
                     if (tree.isJsonNull()) {
                         return null;
                     }
-                    Object scalar = tree instanceof JsonPrimitive ? scalar(type.getRawType(), tree.getAsString()) : null;
+                    Object scalar =
+                            tree instanceof JsonPrimitive ? scalar(type.getRawType(), tree.getAsString()) : null;
                     if (scalar == null && standard == null) {
                         throw new IllegalArgumentException("a duration such as 30s is expected");
                     }
-                    return scalar != null || standard == null ? (T) scalar : Binder.read(standard, type, shaped(type, tree));
+                    return scalar != null || standard == null
+                            ? (T) scalar
+                            : Binder.read(standard, type, shaped(type, tree));
                 } catch (RuntimeException e) {
                     throw new Misfit(path, e);
                 }
@@ -195,9 +198,10 @@ public final class Binder implements TypeAdapterFactory {
         }
         if (Map.class.isAssignableFrom(raw)) {
             // Where the values are scalars, dots are part of the keys, as in logging.level.com.example.
-            Class<?> values = type.getType() instanceof ParameterizedType map && map.getActualTypeArguments().length == 2
-                    ? TypeToken.get(map.getActualTypeArguments()[1]).getRawType()
-                    : Object.class;
+            Class<?> values =
+                    type.getType() instanceof ParameterizedType map && map.getActualTypeArguments().length == 2
+                            ? TypeToken.get(map.getActualTypeArguments()[1]).getRawType()
+                            : Object.class;
             boolean isNested = object.asMap().values().stream().anyMatch(value -> !value.isJsonPrimitive());
             return isBean(values) && !isNested ? KeyPaths.grouped(object, UnaryOperator.identity()) : object;
         }
