@@ -104,6 +104,7 @@
     <awaitility.version>4.3.0</awaitility.version>
     <axe-core.version>4.6.3</axe-core.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <codemirror.version>5.65.21</codemirror.version>
     <dnsjava.version>3.7.1</dnsjava.version>
     <dropwizard-metrics.version>4.2.40</dropwizard-metrics.version>
     <envoy-api.version>1.0.49</envoy-api.version>
@@ -124,6 +125,8 @@
     <jmh.version>1.37</jmh.version>
     <!-- Never newer than 1.9.3. -->
     <jqwik.version>1.9.3</jqwik.version>
+    <js-yaml.version>4.3.1</js-yaml.version>
+    <jsdiff.version>5.1.0</jsdiff.version>
     <json-path.version>2.10.0</json-path.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>5.13.4</junit.version>
@@ -405,6 +408,28 @@
         <groupId>ch.qos.logback</groupId>
         <artifactId>logback-classic</artifactId>
         <version>${logback.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>codemirror</artifactId>
+        <version>${codemirror.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>diff</artifactId>
+        <version>${jsdiff.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.webjars.npm</groupId>
+        <artifactId>js-yaml</artifactId>
+        <version>${js-yaml.version}</version>
+        <exclusions>
+          <exclusion>
+            <!-- For its command line. -->
+            <groupId>org.webjars.npm</groupId>
+            <artifactId>argparse</artifactId>
+          </exclusion>
+        </exclusions>
       </dependency>
       <dependency>
         <groupId>org.webjars.npm</groupId>

@@ -114,6 +114,21 @@
       <artifactId>lit-html</artifactId>
     </dependency>
     <dependency>
+      <!-- The console's editor. -->
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>codemirror</artifactId>
+    </dependency>
+    <dependency>
+      <!-- The console's diffs. -->
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>diff</artifactId>
+    </dependency>
+    <dependency>
+      <!-- Checks YAML in the console's editor. -->
+      <groupId>org.webjars.npm</groupId>
+      <artifactId>js-yaml</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>

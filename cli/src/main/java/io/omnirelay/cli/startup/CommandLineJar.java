@@ -54,7 +54,8 @@ public final class CommandLineJar {
     /** Jars that only other programs of the distribution use. One missing from the list costs some time, no more. */
     private static final Pattern OF_OTHER_PROGRAMS = Pattern.compile(
             "(meshkit-(bench|jepsen|raft-state-machine|server|storage)|ratis|rocksdbjni|zookeeper|jetcd|vertx|jmh|api|dnsjava"
-                    + "|jackson-databind|jopt-simple|commons-math3|failsafe|HdrHistogram|nimbus-jose-jwt|metrics)-.*");
+                    + "|jackson-databind|jopt-simple|commons-math3|failsafe|HdrHistogram|nimbus-jose-jwt|metrics"
+                    + "|lit-html|codemirror|diff|js-yaml)-.*");
 
     /** Signatures are valid only for the original jar; native libraries lie beside, see {@link NativeLibraries}. */
     private static final Pattern LEFT_OUT = Pattern.compile(

@@ -192,6 +192,24 @@ final class Browser implements AutoCloseable {
                 + "(document.querySelector('[name=" + name + "]'))");
     }
 
+    /** Clicks the link with that text in the view, once it is there. */
+    void follow(String text) throws InterruptedException {
+        String link = "[...document.querySelectorAll('main a')].find(a => a.innerText === " + quote(text) + ")";
+        await(link);
+        eval(link + ".click()");
+    }
+
+    /** Enters text into the element that has the focus. */
+    void insert(String text) {
+        call("Input.insertText", "{\"text\":" + quote(text) + "}");
+    }
+
+    void key(String key) {
+        for (String type : List.of("keyDown", "keyUp")) {
+            call("Input.dispatchKeyEvent", "{\"type\":\"" + type + "\",\"key\":" + quote(key) + "}");
+        }
+    }
+
     String text() {
         return eval("document.body.innerText");
     }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Records how long frames take while 10,000 peers and 100,000 shards scroll by. Runs in {@code .ci/console}. */
+/** Records how long frames take with 10,000 peers, 1,000 services and 100,000 shards. Runs in {@code .ci/console}. */
 @Timeout(900)
 class ConsoleFrames {
     private static final int BASE_PORT = 21_300;
@@ -30,6 +30,18 @@ class ConsoleFrames {
               return [100, 190, 199].map(rank => times[rank].toFixed(0)).join(' | ');
             })()""";
 
+    /** Keeps the longest time between two frames from now on. */
+    private static final String RECORD = """
+            void (async () => {
+              const recording = window.recording = {longest: 0};
+              for (let before = performance.now(); window.recording === recording; before = performance.now()) {
+                await new Promise(requestAnimationFrame);
+                recording.longest = Math.max(recording.longest, performance.now() - before);
+              }
+            })()""";
+
+    private static final String LONGEST = "new Promise(requestAnimationFrame).then(() => recording.longest.toFixed(0))";
+
     @TempDir
     Path directory;
 
@@ -42,19 +54,55 @@ class ConsoleFrames {
         RunningConsole console = RunningConsole.start(directory.resolve("quorum"));
         try (Browser browser = Browser.open(directory.resolve("profile"))) {
             console.fill(10_000, i -> """
-                    {"registerPeer": {"peer": {"id": "peer-%04d", "region": "r-%d", "zone": "z-%d"}}}""".formatted(i, i % 4, i % 3));
+                    {"registerPeer": {"peer": {"id": "peer-%04d", "region": "r-%d", "zone": "z-%d", "role": "service-%03d",
+                      "endpoints": [{"transport": "grpc", "address": "10.0.%d.%d:80"}]}}}""".formatted(i, i % 4, i % 3, i % 1_000, i / 250, i % 250 + 1));
+            console.post("/meshkit/services", """
+                    {"service": {"name": "all", "labelSelector": "!absent", "port": 81}}""");
             console.fill(100_000, i -> """
                     {"upsertShard": {"shard": {"namespace": "orders", "shardId": "s-%05d", "ownerNodeId": "peer-%04d"}}}""".formatted(i, i % 10_000));
             Files.writeString(
                     Files.createDirectories(RESULTS).resolve("frames.md"),
                     "| view | rows | median ms | 95 % | longest |\n|---|--:|--:|--:|--:|\n"
                             + scroll(browser, console, "mesh", 10_000, "peer-9999")
-                            + scroll(browser, console, "shards", 100_000, "s-99999"));
+                            + scroll(browser, console, "shards", 100_000, "s-99999")
+                            + scroll(browser, console, "services", 1_000, "service-999")
+                            + scroll(browser, console, "services?name=all", 10_000, "peer-9999")
+                            + "\n| view | longest frame while it opens, ms |\n|---|--:|\n"
+                            + open(browser, "overview", "1,001")
+                            + open(browser, "services", "service-000")
+                            + open(browser, "config", "no config documents")
+                            + open(browser, "mesh", "peer-0001")
+                            + open(browser, "shards", "s-00001")
+                            + open(browser, "workers", "no locks")
+                            + open(browser, "workers?tab=shards", "No worker holds")
+                            + open(browser, "quorum", "holds")
+                            + open(browser, "replication", "no replication")
+                            + open(browser, "transport", "Calls by transport")
+                            + open(browser, "audit", "PutService")
+                            + open(browser, "approvals", "No change waits")
+                            + open(browser, "access", "mesh.admin everywhere")
+                            + search(browser));
             assertThat(browser.complaints()).isEmpty();
         } finally {
             console.process().destroyForcibly();
             cli.run("quorum", "down");
         }
+    }
+
+    private static String open(Browser browser, String view, String expected) throws Exception {
+        browser.eval(RECORD);
+        browser.eval("location.hash = '" + view + "'");
+        browser.awaitText(expected);
+        return "| " + view + " | " + browser.eval(LONGEST) + " |\n";
+    }
+
+    private static String search(Browser browser) throws Exception {
+        browser.eval(RECORD);
+        browser.key("/");
+        browser.await("document.activeElement.name === 'search'");
+        "10.0.39.250".chars().forEach(typed -> browser.insert(Character.toString(typed)));
+        browser.awaitText("peer-9999");
+        return "| search | " + browser.eval(LONGEST) + " |\n";
     }
 
     private static String scroll(Browser browser, RunningConsole console, String view, int rows, String last)
@@ -64,7 +112,7 @@ class ConsoleFrames {
         for (int loaded = rows / 10; loaded <= rows; loaded += rows / 10) {
             browser.await("document.querySelector('.table')?.ariaRowCount > " + loaded);
         }
-        browser.save(RESULTS.resolve(view + ".png"), 1280, 900, false);
+        browser.save(RESULTS.resolve(view.replaceAll("\\W", "-") + ".png"), 1280, 900, false);
         String times = browser.eval(SCROLL);
         browser.eval("scrollTo(0, document.body.scrollHeight)");
         browser.awaitText(last);

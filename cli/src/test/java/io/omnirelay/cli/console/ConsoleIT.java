@@ -236,6 +236,9 @@ class ConsoleIT {
     @Test
     void ownCalls_areNoUndeclaredDowngrades() throws Exception {
         visit(admin, "#transport");
+        browser.awaitText("are left out");
+        assertThat(browser.text()).doesNotContain("browser");
+        browser.follow("Include them");
         browser.awaitText("A web page such as this console");
         String undeclared =
                 "import(new URL('console/api.js', location)).then(api => api.get('omnirelay/control/transport'))"
@@ -258,6 +261,13 @@ class ConsoleIT {
 
             assertThat(browser.eval("document.querySelectorAll('.side button').length"))
                     .isEqualTo("0");
+
+            admin.send("PUT", "/meshkit/config/app", "{\"text\": {\"format\": \"yaml\", \"content\": \"port: 81\"}}");
+            visit(reader, "#config?name=app");
+            browser.awaitText("port: 81");
+            browser.awaitText("You may read this document, but not change it");
+            assertThat(browser.eval("document.querySelectorAll('main button').length"))
+                    .isEqualTo("0");
         } finally {
             reader.process().destroy();
             assertThat(reader.process().waitFor(10, TimeUnit.SECONDS)).isTrue();
@@ -279,7 +289,7 @@ class ConsoleIT {
 
     @Test
     void pageOfANode_asksForAToken() throws Exception {
-        browser.visit("https://127.0.0.1:" + BASE_PORT + "/console");
+        browser.visit("https://127.0.0.1:" + BASE_PORT + "/console#mesh");
         browser.awaitText("Bearer token");
 
         assertThat(Accessibility.faults(browser)).isEmpty();

@@ -6,6 +6,7 @@ import io.omnirelay.cli.Cli;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Makes the pictures of the docs, of the sample mesh. Runs only if it is named: {@code -Dit.test=ConsolePictures}. */
@@ -22,6 +23,7 @@ class ConsolePictures {
     }
 
     @Test
+    @Timeout(300)
     void pictures() throws Exception {
         ok("quorum", "up", "--nodes", "1", "--base-port", Integer.toString(BASE_PORT), "--wait", "180");
         RunningConsole console = RunningConsole.start(directory.resolve("quorum"));
@@ -31,16 +33,55 @@ class ConsolePictures {
             browser.visit(console.address() + "/console#mesh?peer=us-east-1-edge-2");
             browser.awaitText("suspect since");
             browser.awaitText("Drain");
-            browser.save(IMAGES.resolve("console-mesh.png"), 1280, 760, false);
-            assertThat(Accessibility.faults(browser)).isEmpty();
+            save(browser, "mesh", 760, false);
             browser.visit(console.address() + "/console#shards");
             browser.awaitText("Approve");
             browser.awaitText("1,012");
-            browser.save(IMAGES.resolve("console-shards.png"), 1280, 900, true);
-            assertThat(Accessibility.faults(browser)).isEmpty();
+            save(browser, "shards", 900, true);
+            browser.visit(console.address() + "/console#services?name=checkout");
+            browser.awaitText("Edit split");
+            browser.awaitText("connected to");
+            save(browser, "service", 640, false);
+            browser.visit(console.address() + "/console#config?name=checkout");
+            browser.awaitText("max-retries");
+            browser.awaitText("first version");
+            save(browser, "config", 520, true);
+            browser.visit(console.address() + "/console#overview");
+            // Some calls, so that the charts have something to show.
+            for (int i = 0; !browser.text().matches("(?s).*The last [2-9]\\d s.*"); i++) {
+                console.send("GET", "/meshkit/peers/checkout-" + (i % 5 + 1), "");
+            }
+            save(browser, "overview", 760, false);
         } finally {
             console.process().destroyForcibly();
             ok("quorum", "down");
+        }
+    }
+
+    private static void save(Browser browser, String name, int height, boolean dark) throws Exception {
+        browser.save(IMAGES.resolve("console-" + name + ".png"), 1280, height, dark);
+        assertThat(Accessibility.faults(browser)).as(name).isEmpty();
+    }
+
+    private void addCheckout(RunningConsole console) throws Exception {
+        console.fill(5, i -> """
+                {"registerPeer": {"peer": {"id": "checkout-%d", "role": "checkout", "meshVersion": "%s", "region": "eu-central-1",
+                  "zone": "eu-central-1a", "clusterId": "lakehouse-eu-central-1",
+                  "endpoints": [{"transport": "grpc", "address": "10.7.0.%d:8443"}]}}}""".formatted(i + 1, i < 4 ? "1.4" : "1.5", i + 1));
+        ok("mesh", "services", "put", "checkout", "--split", "1.4=90,1.5=10");
+        ok("mesh", "peers", "cordon", "checkout-3", "--reason", "slow disk");
+        for (int retries : new int[] {3, 5}) {
+            Path file = Files.writeString(directory.resolve("checkout.yaml"), """
+                    # The checkout service.
+                    server:
+                      port: 8080
+                    payments:
+                      url: "https://payments.example.org"
+                      max-retries: %d
+                      timeout: 5s
+                    """.formatted(retries));
+            String reason = retries == 3 ? "first version" : "retry more often";
+            ok("mesh", "config", "put", "checkout", "-f", file.toString(), "--reason", reason);
         }
     }
 
@@ -64,5 +105,6 @@ class ConsolePictures {
                     {"shard": {"namespace": "orders", "shardId": "orders-%02d", "ownerNodeId": "eu-central-1-gateway-001",
                      "strategyId": "rendezvous", "capacityHint": 1}}""".formatted(i));
         }
+        addCheckout(console);
     }
 }

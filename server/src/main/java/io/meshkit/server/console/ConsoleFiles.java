@@ -3,6 +3,7 @@ package io.meshkit.server.console;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.Route.Request;
 import io.omnirelay.transport.Route.Response;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ConsoleFiles {
     private static final String PAGE = "/console";
-    private static final String LIT = "/META-INF/resources/webjars/lit-html/3.3.1/";
 
     /** No address but its own node, no inline script or style, and no text that becomes markup except by lit's templates. */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self';"
@@ -36,47 +38,79 @@ public final class ConsoleFiles {
             "app.js",
             "approvals.js",
             "audit.js",
+            "config.js",
             "console.css",
+            "diff.js",
+            "document.js",
+            "editor.js",
             "format.js",
+            "health.js",
             "icon.svg",
             "live.js",
+            "load.js",
             "map.js",
             "mesh.js",
+            "overview.js",
             "peer.js",
             "plans.js",
             "primary.js",
             "quorum.js",
             "replication.js",
             "rows.js",
+            "search.js",
+            "services.js",
             "shards.js",
             "shell.js",
             "signs.js",
+            "split.js",
             "stream.js",
-            "transport.js");
+            "transport.js",
+            "workers.js");
 
-    /** Those of lit-html that they import, and what these import. */
-    private static final List<String> LIT_FILES =
-            List.of("lit-html.js", "directive.js", "directive-helpers.js", "directives/repeat.js");
+    /** The files of libraries: the name under which each is served, and its webjar followed by its path there. */
+    private static final Map<String, String> LIBRARIES = Map.ofEntries(
+            Map.entry("lit-html.js", "lit-html/lit-html.js"),
+            Map.entry("directive.js", "lit-html/directive.js"),
+            Map.entry("directive-helpers.js", "lit-html/directive-helpers.js"),
+            Map.entry("directives/repeat.js", "lit-html/directives/repeat.js"),
+            Map.entry("lib/codemirror.js", "codemirror/lib/codemirror.js"),
+            Map.entry("lib/codemirror.css", "codemirror/lib/codemirror.css"),
+            Map.entry("lib/mode-javascript.js", "codemirror/mode/javascript/javascript.js"),
+            Map.entry("lib/mode-properties.js", "codemirror/mode/properties/properties.js"),
+            Map.entry("lib/mode-yaml.js", "codemirror/mode/yaml/yaml.js"),
+            Map.entry("lib/diff.js", "diff/dist/diff.min.js"),
+            Map.entry("lib/js-yaml.js", "js-yaml/dist/js-yaml.mjs"));
 
     private ConsoleFiles() {}
 
     /** Reads the files on demand: most nodes never show them. */
     public static List<Route> routes() {
         List<Route> routes = new ArrayList<>();
-        routes.add(new Route(PAGE, file("index.html")));
+        routes.add(new Route(PAGE, file(() -> "index.html")));
         // Relative addresses would mean others there.
         routes.add(new Route(
                 PAGE + "/", request -> new Response(308, "text/plain", new byte[0], Map.of("location", "../console"))));
-        for (String name : LIT_FILES) {
-            routes.add(new Route(PAGE + "/" + name, file(LIT + name)));
-        }
+        LIBRARIES.forEach((name, source) -> routes.add(new Route(PAGE + "/" + name, file(() -> inWebjar(source)))));
         for (String name : FILES) {
-            routes.add(new Route(PAGE + "/" + name, file(name)));
+            routes.add(new Route(PAGE + "/" + name, file(() -> name)));
         }
         return routes;
     }
 
-    private static Route.Handler file(String resource) {
+    /** A webjar keeps its files in a folder named after its version, which is set only in the POM. */
+    private static String inWebjar(String source) {
+        String webjar = source.substring(0, source.indexOf('/'));
+        Properties pom = new Properties();
+        try {
+            pom.load(new ByteArrayInputStream(bytes("/META-INF/maven/org.webjars.npm/" + webjar + "/pom.properties")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return "/META-INF/resources/webjars/" + webjar + "/" + pom.getProperty("version")
+                + source.substring(webjar.length());
+    }
+
+    private static Route.Handler file(Supplier<String> resource) {
         return new Route.Handler() {
             private @Nullable Response whole;
 
@@ -84,7 +118,7 @@ public final class ConsoleFiles {
             public synchronized Response handle(Request request) {
                 Response known = whole;
                 if (known == null) {
-                    known = read(resource);
+                    known = read(resource.get());
                     whole = known;
                 }
                 String etag = known.headers().get("etag");
@@ -98,16 +132,19 @@ public final class ConsoleFiles {
         };
     }
 
-    private static Response read(String resource) {
-        byte[] bytes;
+    private static byte[] bytes(String resource) {
         try (InputStream file = ConsoleFiles.class.getResourceAsStream(resource)) {
             if (file == null) {
                 throw new IllegalStateException("the server's jar lacks " + resource);
             }
-            bytes = file.readAllBytes();
+            return file.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static Response read(String resource) {
+        byte[] bytes = bytes(resource);
         Map<String, String> headers = Map.of(
                 // Asked for again each time, so that page and scripts are always of one version.
                 "cache-control", "no-cache",

@@ -22,6 +22,7 @@ import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.compat.ControlServices;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.console.ConsoleDns;
 import io.meshkit.server.console.ConsoleFiles;
 import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.experiments.ExperimentGate;
@@ -364,6 +365,7 @@ public final class ClientService {
                         ConsoleFiles.routes(),
                         List.of(
                                 new TlsControl(authenticator, node.certificates(), clock).route(),
+                                ConsoleDns.route(authenticator, config),
                                 discovery.targets().route(authenticator),
                                 answers.bootstrapping().anchor(),
                                 Overview.route(Contract.SERVICES)))

@@ -2,6 +2,7 @@
 
 import {html} from './lit-html.js';
 import {may, request} from './api.js';
+import {textDiff} from './diff.js';
 import {differences, shell} from './format.js';
 import {elsewhere} from './primary.js';
 import {announce, redraw} from './shell.js';
@@ -16,10 +17,11 @@ let timer = 0;
  *
  * @param change verb, on (for the rights), label, title, method, path, body, before (the record) and command (its
  *     arguments). Optional: needsTicket; preview and isPossible, which get the answer of the dry run; done, the word for
- *     its success
+ *     its success; headers; conflict, the message if their precondition fails; load, which fetches the second argument of
+ *     preview; after, which gets the answer; input, the command's standard input; commandNote; isMain; isDisabled
  */
 export const button = change => (may(change.verb, change.on, redraw)
-  ? html`<button type="button" aria-label=${change.title} @click=${() => begin(change)}>${change.label}</button>`
+  ? html`<button type="button" class=${change.isMain ? 'main' : ''} ?disabled=${change.isDisabled} aria-label=${change.title} @click=${() => begin(change)}>${change.label}</button>`
   : '');
 
 function begin(change) {
@@ -35,8 +37,8 @@ const headers = (dialog, more) => ({
   ...more,
 });
 
-const send = async ({method = 'POST', path, body = {}}, more) =>
-  (await request(method, path, {headers: more, body: method === 'DELETE' ? undefined : body})).json();
+const send = async ({method = 'POST', path, body = {}, headers: own}, more) =>
+  (await request(method, path, {headers: {...own, ...more}, body: method === 'DELETE' ? undefined : body})).json();
 
 const utf8 = text => String.fromCharCode(...new TextEncoder().encode(text.trim()));
 
@@ -48,9 +50,12 @@ async function rehearse() {
   try {
     // Stand-ins, so that the checks show before anything is typed.
     const filled = dialog.change.needsTicket ? {...dialog, reason: dialog.reason.trim() || '?', ticket: dialog.ticket.trim() || '?'} : dialog;
-    const tried = await send(dialog.change, headers(filled, {'x-meshkit-dry-run': 'true'}));
+    const [tried, loaded] = await Promise.all([
+      send(dialog.change, headers(filled, {'x-meshkit-dry-run': 'true'})),
+      dialog.change.load?.(),
+    ]);
     if (turn === dialog.turn) {
-      Object.assign(dialog, {tried, problem: null});
+      Object.assign(dialog, {tried, loaded, problem: null});
       dialog.takesApproval ||= lacksApproval(dialog);
     }
   } catch (problem) {
@@ -86,14 +91,18 @@ async function carryOut(event) {
   redraw();
   const asks = asksForApproval(dialog);
   try {
-    const {result} = await send(dialog.change, headers(dialog, {
+    const answer = await send(dialog.change, headers(dialog, {
       'idempotency-key': dialog.id,
       ...(asks && {'x-meshkit-request-approval': 'true'}),
     }));
+    const {result} = answer;
     announce(asks
       ? `Approval ${result.approvalId} is asked for: see Approvals`
       : `${dialog.change.title}: ${result.changed ? `${dialog.change.done ?? 'done'}, revision ${result.revision}` : 'it was so already'}`);
     close();
+    if (!asks) {
+      dialog.change.after?.(answer);
+    }
   } catch (problem) {
     Object.assign(dialog, {problem, busy: false});
     redraw();
@@ -112,7 +121,7 @@ function close() {
 }
 
 /** The command that does the same. */
-const commandOf = dialog => shell([
+const commandOf = dialog => (dialog.change.input ? `${shell(['printf', '%s', dialog.change.input])} | ` : '') + shell([
   'omnirelay',
   ...dialog.change.command,
   ...['reason', 'ticket', 'approval'].flatMap(field => (dialog[field].trim() ? [`--${field}`, dialog[field].trim()] : [])),
@@ -130,17 +139,18 @@ export const sides = (before, after) => {
   return fields.length === 0 ? html`<p class="soft">No field differs.</p>` : html`
     <table class="sides">
       <thead><tr><th scope="col">Field</th><th scope="col">Before</th><th scope="col">After</th></tr></thead>
-      <tbody>${fields.slice(0, FIELDS_MAX).map(field => html`
-        <tr><th scope="row">${field.path}</th><td class="before">${field.before ?? '–'}</td><td class="after">${field.after ?? '–'}</td></tr>`)}
+      <tbody>${fields.slice(0, FIELDS_MAX).map(field => (`${field.before}${field.after}`.includes('\n') ? html`
+        <tr><td colspan="3"><span class="soft">${field.path}</span>${textDiff(field.before ?? '', field.after ?? '')}</td></tr>` : html`
+        <tr><th scope="row">${field.path}</th><td class="before">${field.before ?? '–'}</td><td class="after">${field.after ?? '–'}</td></tr>`))}
       </tbody>
     </table>
     ${fields.length > FIELDS_MAX ? html`<p class="soft">and ${fields.length - FIELDS_MAX} more fields</p>` : ''}`;
 };
 
-function effect({change, tried}) {
+function effect({change, tried, loaded}) {
   const {result, ...records} = tried;
   if (change.preview) {
-    return change.preview(tried);
+    return change.preview(tried, loaded);
   }
   return result.changed ? sides(change.before, change.method === 'DELETE' ? undefined : Object.values(records)[0]) : html`<p>Nothing would change.</p>`;
 }
@@ -148,6 +158,9 @@ function effect({change, tried}) {
 function outcome(dialog) {
   if (dialog.problem?.primary) {
     return html`<div class="problem" role="alert"><p>${dialog.problem.message}</p>${elsewhere(dialog.problem.primary)}</div>`;
+  }
+  if (dialog.change.conflict && ['REVISION_MISMATCH', 'ALREADY_EXISTS'].includes(dialog.problem?.code)) {
+    return html`<p class="problem" role="alert">${dialog.change.conflict}</p>`;
   }
   if (dialog.problem) {
     return html`<p class="problem" role="alert">${dialog.problem.message}${dialog.problem.hint ? html`<br><span class="soft">${dialog.problem.hint}</span>` : ''}</p>`;
@@ -182,6 +195,7 @@ export function dialog() {
         <div class="outcome" tabindex="0" role="group" aria-label="What it would do" aria-live="polite">${outcome(current)}</div>
         <h3>As a command</h3>
         <div class="command"><code>${command}</code><button type="button" @click=${() => copy(command)}>Copy</button></div>
+        ${change.commandNote ? html`<p class="soft">${change.commandNote}</p>` : ''}
         <footer>
           <button type="button" @click=${close}>Cancel</button>
           <button type="submit" class="main" ?disabled=${!ready}>${asksForApproval(current) ? 'Ask for approval' : change.label}</button>

@@ -7,8 +7,14 @@ const PAUSE_MS = 3000;
 
 /** An answer of the registry that is asked for again when the registry has moved, at most every few seconds. */
 export class Answer {
-  /** @param path may be a function; nothing is asked while it gives an empty one */
-  constructor(path, pause = PAUSE_MS) {
+  /**
+   * @param path may be a function; nothing is asked while it gives an empty one
+   * @param read gets the path, and returns the answer
+   */
+  constructor(path, pause = PAUSE_MS, read = get) {
+    this.read = read;
+    this.turn = 0;
+    this.pending = 0;
     this.path = typeof path === 'function' ? path : () => path;
     this.pause = pause;
     this.value = null;
@@ -35,34 +41,53 @@ export class Answer {
     if (this.asked && this.path() === this.asked && !this.timer) {
       this.timer = setTimeout(() => {
         this.timer = 0;
-        this.fetch();
+        // Requests to a node that hangs would use up the browser's connections.
+        if (this.pending) {
+          this.at = Date.now();
+          this.moved();
+        } else {
+          this.fetch();
+        }
       }, Math.max(0, this.at + this.pause - Date.now()));
     }
   }
 
   async fetch() {
     const path = this.asked;
+    const turn = ++this.turn;
     this.at = Date.now();
     if (!path) {
       return;
     }
+    this.pending++;
     try {
-      const value = await get(path);
-      if (path === this.asked) {
+      const value = await this.read(path);
+      if (turn === this.turn) {
         this.value = value;
         this.problem = null;
       }
     } catch (problem) {
-      if (path === this.asked) {
+      if (turn === this.turn) {
         this.problem = problem;
       }
     }
+    this.pending--;
     redraw();
+  }
+
+  /** Takes the result of a change, which is newer than any answer that is still on its way. */
+  set(value) {
+    this.turn++;
+    this.value = value;
+    this.problem = null;
   }
 
   forget() {
     clearTimeout(this.timer);
     this.timer = 0;
     this.asked = '';
+    this.value = null;
+    this.problem = null;
+    this.turn++;
   }
 }

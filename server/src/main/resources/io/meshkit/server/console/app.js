@@ -7,17 +7,23 @@ import {Answer} from './answer.js';
 import {forgetRights, get, hasToken, useToken} from './api.js';
 import approvals from './approvals.js';
 import audit from './audit.js';
+import config from './config.js';
 import {count, who} from './format.js';
+import {followHealth, health, healthBanner, healthLabel, isDown, stopHealth} from './health.js';
 import {Live} from './live.js';
 import mesh from './mesh.js';
+import overview from './overview.js';
 import quorum from './quorum.js';
 import replication from './replication.js';
 import {isPast} from './rows.js';
+import {openSearch, searchDialog} from './search.js';
+import services from './services.js';
 import shards from './shards.js';
 import {drawBy, link, place, redraw, state} from './shell.js';
 import transport from './transport.js';
+import workers from './workers.js';
 
-const VIEWS = {mesh, shards, quorum, replication, transport, audit, approvals, access};
+const VIEWS = {overview, services, config, mesh, shards, workers, quorum, replication, transport, audit, approvals, access};
 
 const regions = new Answer('meshkit/replication/regions');
 
@@ -25,6 +31,7 @@ let me = null;
 let trouble = null;
 let live = null;
 let open = null;
+let openPage = '';
 
 const root = document.createElement('div');
 document.body.append(root);
@@ -36,7 +43,9 @@ async function enter() {
     forgetRights();
     live?.stop();
     live = new Live(['peer', 'cluster', 'rebalance_plan', 'replication', 'approval'], moved).start();
+    followHealth(moved);
   } catch (problem) {
+    stopHealth();
     trouble = problem;
     me = null;
   }
@@ -77,16 +86,20 @@ const frame = (view, content) => html`
     <strong>MeshKit</strong>
     <nav aria-label="Views">${Object.entries(VIEWS).map(([name, each]) => html`
       <a href=${link(name)} aria-current=${name === view ? 'page' : 'false'}>${each.title}</a>`)}</nav>
+    <button type="button" class="search" aria-keyshortcuts="/ Control+K" @click=${openSearch}>Search <kbd aria-hidden="true">/</kbd></button>
     ${region()}
-    <span class="connection ${live.state}" role="status" title=${live.problem?.message ?? ''}>${STATES[live.state]}</span>
-    <span class="revision" title="Revision of the registry">${count(live.revision)}</span>
+    <span class="connection ${isDown() ? 'broken' : health.state === 'degraded' ? 'degraded' : live.state}" role="status" title=${live.problem?.message ?? ''}>${
+      isDown() || live.state === 'live' ? healthLabel() || STATES.live : STATES[live.state]}</span>
+    <span class="revision" title="The number of the registry's latest change">Revision ${count(live.revision)}</span>
     <span class="me" title=${me.principal}>${who(me.principal)}${hasToken() ? html` <button type="button" @click=${leave}>Log out</button>` : ''}</span>
   </header>
   <main id="content" tabindex="-1">
+    ${healthBanner()}
     ${live.state === 'refused' ? html`<p class="problem">You may not watch the mesh: ${live.problem.message}</p>` : ''}
     ${content}
   </main>
   ${dialog()}
+  ${searchDialog(live)}
   <div role="status">${state.announcement ? html`<div class="toast">${state.announcement}</div>` : ''}</div>`;
 
 const login = () => html`
@@ -129,13 +142,17 @@ function draw() {
   if (!me) {
     return;
   }
-  const {view} = place();
-  const next = VIEWS[view] ?? mesh;
+  const view = Object.hasOwn(VIEWS, place().view) ? place().view : 'overview';
+  const next = VIEWS[view];
   if (next !== open) {
     open?.answers.forEach(answer => answer.forget());
     open?.closed?.();
     open = next;
     open.opened?.(moved);
+  }
+  const page = `${view} ${['services', 'config'].includes(view) ? place().parameters.name : ''}`;
+  if (page !== openPage) {
+    openPage = page;
     scrollTo(0, 0);
   }
   document.title = `${next.title} · MeshKit`;

@@ -111,8 +111,8 @@ export default {
             <tbody>${all.map(entry => html`
               <tr class=${entry === chosen ? 'current' : ''}>
                 <td class="number"><a href=${linkWith({revision: entry.revision})}>${count(entry.revision)}</a></td>
-                <td class="time">${clock(entry.time)}</td><td>${entry.verb}</td><td class="long">${what(entry)}</td>
-                <td class="wide" title=${entry.actor}>${who(entry.actor)}</td><td class="wide">${entry.reason}</td>
+                <td class="time">${clock(entry.time)}</td><td>${entry.verb}</td><td class="long what">${what(entry)}</td>
+                <td class="wide long who" title=${entry.actor}>${who(entry.actor)}</td><td class="wide long">${entry.reason}</td>
               </tr>`)}</tbody>
           </table>
           ${newest.value && all.length === 0 ? html`<p class="soft">Nothing matches.</p>` : ''}

@@ -6,6 +6,20 @@ export const count = number => NUMBER.format(number ?? 0);
 
 export const plural = (number, one, many = `${one}s`) => `${count(number)} ${number === 1 ? one : many}`;
 
+/** A share from 0 to 1. */
+export const percent = share => (share > 0 && share < 0.001 ? '< 0.1 %' : `${Number((share * 100).toFixed(1))} %`);
+
+/**
+ * A test of records for what was typed into a filter. Every word must match: key=value matches a label, and any other
+ * word matches part of a text or of a label's value.
+ */
+export function matcherOf(typed, textsOf, labelsOf = record => record.meta?.labels ?? {}) {
+  const words = typed.toLowerCase().split(/\s+/).filter(Boolean).map(word => (word.includes('=')
+    ? record => Object.entries(labelsOf(record)).some(pair => pair.join('=').toLowerCase() === word)
+    : record => [...textsOf(record), ...Object.values(labelsOf(record))].some(text => text.toLowerCase().includes(word))));
+  return record => words.every(matches => matches(record));
+}
+
 export function bytes(number) {
   const units = ['B', 'KiB', 'MiB', 'GiB', 'TiB'];
   let unit = 0;

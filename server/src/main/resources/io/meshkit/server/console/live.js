@@ -14,6 +14,9 @@ const KINDS = {
   shard: ['shard', r => `${r.namespace}/${r.shardId}`],
   rebalance_plan: ['rebalancePlan', r => r.id],
   replication: ['replication', () => 'mesh'],
+  config: ['config', r => r.name],
+  leadership: ['leadership', r => r.scope],
+  worker: ['worker', r => `${r.namespace}/${r.nodeId}`],
   approval: ['approval', r => r.id],
 };
 

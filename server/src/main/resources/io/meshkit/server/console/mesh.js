@@ -1,7 +1,7 @@
 // The mesh: clusters and their peers, and what is wrong with them.
 
 import {html} from './lit-html.js';
-import {ago, clock, count, plural} from './format.js';
+import {ago, clock, count, matcherOf, plural} from './format.js';
 import {derived} from './live.js';
 import {CellMap} from './map.js';
 import {peerPanel, panelAnswers} from './peer.js';
@@ -27,16 +27,8 @@ const map = new CellMap((context, peer, x, y, size, colours) => {
 
 let pointed = null;
 
-/** Text finds names; key=value finds labels. */
-export function matcher(text) {
-  const words = text.toLowerCase().split(/\s+/).filter(Boolean).map(word => {
-    const [key, value] = word.split('=', 2);
-    return value === undefined
-      ? peer => [peer.id, peer.role, peer.zone, peer.clusterId, peer.meshVersion].some(each => each.toLowerCase().includes(word))
-      : peer => Object.entries(peer.meta.labels).some(([k, v]) => k.toLowerCase() === key && v.toLowerCase() === value);
-  });
-  return peer => words.every(matches => matches(peer));
-}
+export const matcher = text => matcherOf(text,
+    peer => [peer.id, peer.role, peer.zone, peer.clusterId, peer.meshVersion, ...peer.endpoints.map(each => each.address)]);
 
 let shown = {key: '', peers: [], bands: [], counts: {}};
 
@@ -74,7 +66,7 @@ function bandsOf(peers, live) {
 }
 
 /** Things that somebody should look at, the worst first; each leads to where it is. */
-const wrongs = derived(live => {
+export const wrongs = derived(live => {
   const found = live.list('peer').filter(peer => !['alive', 'drained'].includes(conditionOf(peer)));
   const order = Object.keys(CONDITIONS);
   const peers = found.sort((a, b) => order.indexOf(conditionOf(a)) - order.indexOf(conditionOf(b)) || (a.meta.updatedAt < b.meta.updatedAt ? 1 : -1));
@@ -91,7 +83,8 @@ function attention(live) {
   return html`
     <aside class="side" aria-labelledby="attention">
       <h2 id="attention">Needs attention</h2>
-      ${peers.length + clusters.length === 0 ? html`<p class="soft">Nothing: every peer is in service.</p>` : ''}
+      ${peers.length + clusters.length === 0 ? html`<p class="soft">${!live.whole ? '…' : live.list('peer').length ? 'Every peer is in service.'
+        : html`No peer is registered yet. See the <a href=${link('overview')}>next steps</a>.`}</p>` : ''}
       <ul class="plain">
         ${clusters.map(cluster => html`<li>${cluster.id} <span class="soft">${cluster.ready ? cluster.state : 'not ready'}</span></li>`)}
         ${peers.slice(0, WRONGS_MAX).map(peer => html`
@@ -108,7 +101,7 @@ function attention(live) {
 
 const filters = (live, {q = '', region = '', status = ''}, {counts, all}) => html`
   <div class="filters" role="search">
-    <input type="search" aria-label="Filter peers" placeholder="Name, role, zone, or label=value" .value=${q} @input=${e => replace({q: e.target.value})}>
+    <input type="search" aria-label="Filter peers" placeholder="Name, address, role, or label=value" .value=${q} @input=${e => replace({q: e.target.value})}>
     <select aria-label="Region" @change=${e => replace({region: e.target.value})}>
       <option value="">All regions</option>
       ${regions(live).filter(Boolean).map(each => html`<option value=${each} ?selected=${each === region}>${each}</option>`)}

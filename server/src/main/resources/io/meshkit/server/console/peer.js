@@ -2,7 +2,7 @@
 
 import {html} from './lit-html.js';
 import {button} from './action.js';
-import {query} from './api.js';
+import {get, query} from './api.js';
 import {Answer} from './answer.js';
 import {ago, clock, count, plural, who} from './format.js';
 import {link, linkWith, place} from './shell.js';
@@ -43,6 +43,22 @@ const deregister = peer => ({
   command: ['mesh', 'peers', 'deregister', peer.id],
 });
 
+const SHARDS_MAX = 200;
+
+/** The dry run of a drain returns only the peer, so its shards are read separately. */
+const drainPreview = peer => ({
+  load: () => get(`meshkit/shards?${query({ownerNodeId: peer.id, pageSize: SHARDS_MAX})}`).catch(problem => ({problem})),
+  preview: (tried, {shards: owned, nextCursor, problem}) => html`
+    <p>${peer.id} stops getting calls and new shards.</p>
+    ${problem ? html`<p class="problem">Its shards cannot be listed: ${problem.message}</p>` : owned.length === 0 ? html`<p>It owns no shards, so none will move.</p>` : html`
+      <p>${nextCursor ? 'More than ' : ''}${plural(owned.length, 'shard')} will move to other peers, which the registry chooses during the drain.</p>
+      <table class="list">
+        <thead><tr><th>Namespace</th><th>Shards</th></tr></thead>
+        <tbody>${[...Map.groupBy(owned, shard => shard.namespace)].map(([namespace, some]) => html`
+          <tr><td>${namespace}</td><td class="long">${some.map(shard => html`<span class="tag">${shard.shardId}</span> `)}</td></tr>`)}</tbody>
+      </table>`}`,
+});
+
 const changeOf = (peer, [verb, word, label, body]) => ({
   verb,
   on: {name: peer.id, clusterId: peer.clusterId},
@@ -52,6 +68,7 @@ const changeOf = (peer, [verb, word, label, body]) => ({
   body,
   before: peer,
   command: ['mesh', 'peers', word, peer.id],
+  ...(word === 'drain' && drainPreview(peer)),
 });
 
 const field = (title, value) => (value ? html`<dt>${title}</dt><dd>${value}</dd>` : '');

@@ -33,13 +33,53 @@ const STEPS = {
 
 const isOpen = plan => ['pending', 'executing', 'paused'].includes(plan.state);
 
+const EFFECTS = {
+  plan: 'The plan waits for approval before any shard moves.',
+  approve: 'The shards begin to move.',
+  pause: 'No further move begins until the plan is resumed. Moves that have begun are finished.',
+  resume: 'The remaining shards begin to move.',
+  cancel: 'The remaining moves are dropped. Shards that have already moved stay where they are.',
+  rollback: 'A new plan moves these shards back at once.',
+};
+
+function loads(plan) {
+  const changed = plan.loads.filter(load => load.currentShards !== load.proposedShards);
+  return changed.length === 0 ? '' : html`
+    <table class="list">
+      <caption>Load per node, in shards</caption>
+      <thead><tr><th>Node</th><th class="number">Before</th><th class="number">After</th><th class="number">Fair share</th></tr></thead>
+      <tbody>${changed.slice(0, MOVES_MAX).map(load => html`
+        <tr><td>${load.nodeId}</td><td class="number">${count(load.currentShards)}</td><td class="number"><b>${count(load.proposedShards)}</b></td>
+          <td class="number">${load.fairShards.toFixed(1)}</td></tr>`)}</tbody>
+    </table>
+    ${changed.length > MOVES_MAX ? html`<p class="soft">and ${plural(changed.length - MOVES_MAX, 'more node')}</p>` : ''}`;
+}
+
+const preview = word => ({rebalancePlan: plan}) => {
+  if (!plan?.moves.length) {
+    return html`<p>No shard needs to move.</p>`;
+  }
+  const stops = ['pause', 'cancel'].includes(word);
+  const remaining = stops ? plan.moves.filter(move => move.state !== 'done') : plan.moves.filter(move => ['pending', 'moving'].includes(move.state));
+  return html`
+    <p>${plural(remaining.length, 'move')}. ${EFFECTS[word]}</p>
+    <table class="list">
+      <caption>Moves</caption>
+      <thead><tr><th>Shard</th><th>From</th><th>To</th></tr></thead>
+      <tbody>${remaining.slice(0, MOVES_MAX).map(move => html`
+        <tr title=${move.reason}><td>${move.shardId}</td><td>${move.fromNodeId || 'nobody'}</td><td>${move.toNodeId}</td></tr>`)}</tbody>
+    </table>
+    ${remaining.length > MOVES_MAX ? html`<p class="soft">and ${plural(remaining.length - MOVES_MAX, 'more move')}</p>` : ''}
+    ${stops ? '' : loads(plan)}`;
+};
+
 const change = (plan, word) => ({
   verb: VERBS[word][0],
   on: {name: plan.id, namespace: plan.namespace},
   label: VERBS[word][1],
   title: `${VERBS[word][1]} plan ${plan.id}`,
   path: `meshkit/rebalance-plans/${encodeURIComponent(plan.id)}:${word}`,
-  before: word === 'rollback' ? undefined : plan,
+  preview: preview(word),
   command: ['mesh', 'shards', 'rebalance', word, plan.id],
 });
 
@@ -50,6 +90,7 @@ const newPlan = ({namespace}) => ({
   title: `Plan the best moves for ${namespace}`,
   path: 'meshkit/rebalance-plans',
   body: {namespace},
+  preview: preview('plan'),
   command: ['mesh', 'shards', 'rebalance', 'plan', namespace],
 });
 

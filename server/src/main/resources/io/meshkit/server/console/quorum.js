@@ -4,16 +4,14 @@ import {html} from './lit-html.js';
 import {get} from './api.js';
 import {Answer} from './answer.js';
 import {brief, bytes, clock, count, plural, span} from './format.js';
+import {health} from './health.js';
 import {redraw} from './shell.js';
 
-const members = new Answer('meshkit/quorum/members');
 const capacity = new Answer('meshkit/capacity', 5000);
 const certificates = new Answer('omnirelay/control/tls', 30_000);
 
 /** What each member says of itself. A node's own page can ask that node only, omnirelay console each of them. */
 const statuses = new Map();
-
-const own = new Answer('meshkit/quorum');
 
 let asking = false;
 
@@ -24,12 +22,11 @@ async function askEach(nodes) {
   asking = true;
   [...statuses.keys()].filter(node => !nodes.includes(node)).forEach(node => statuses.delete(node));
   await Promise.all(nodes.map(async node => {
-    const before = statuses.get(node);
     try {
-      statuses.set(node, {status: await get(`@${node}/meshkit/quorum`)});
+      statuses.set(node, {status: await get(`@${node}/meshkit/quorum`, {signal: AbortSignal.timeout(7000)})});
     } catch (problem) {
       // 404: this is no proxy.
-      statuses.set(node, {problem, unasked: problem.status === 404, status: before?.status});
+      statuses.set(node, {problem, unasked: problem.status === 404});
     }
   }));
   asking = false;
@@ -39,8 +36,11 @@ async function askEach(nodes) {
 /** Asks the others whenever there is a new answer of the first. */
 let seen = null;
 
+/** Without a leader, nobody knows the members' progress. */
+const hasLeader = () => ['healthy', 'degraded'].includes(health.state);
+
 function state(member, status, known, ahead) {
-  if (!member.reachable && !member.leader) {
+  if (health.lost.includes(member.node)) {
     return html`<span class="bad">unreachable</span>`;
   }
   if (known?.problem && !known.unasked) {
@@ -50,7 +50,10 @@ function state(member, status, known, ahead) {
     return html`<span class="bad">${status.trouble || 'its disk is nearly full'}</span>`;
   }
   if (status && !status.ready) {
-    return html`<span class="bad">not ready</span>`;
+    return html`<span class="bad">${health.state === 'no-quorum' ? 'no quorum' : 'not ready'}</span>`;
+  }
+  if (!hasLeader()) {
+    return 'unknown';
   }
   return ahead - member.matchIndex > 1000 ? 'catching up' : 'in order';
 }
@@ -62,14 +65,16 @@ function table(list, mine) {
       <thead><tr><th>Node</th><th>Role</th><th>State</th><th class="number">Lag</th><th class="number">Revision</th><th class="number">Disk free</th>
         <th class="wide">Version</th><th class="number wide">Up for</th><th class="wide">History's hash</th><th class="wide">Address</th></tr></thead>
       <tbody>${list.map(member => {
-        const known = statuses.get(member.node);
-        const status = member.node === mine.node ? mine : known?.status;
+        const known = member.node === mine.node ? undefined : statuses.get(member.node);
+        const isLost = health.lost.includes(member.node) || health.state === 'unreachable';
+        const status = isLost ? undefined : member.node === mine.node ? mine : known?.status;
+        const isKnown = hasLeader() && !isLost;
         return html`
           <tr>
             <td><b>${member.node}</b></td>
-            <td>${member.leader ? 'leader' : member.membership}</td>
+            <td>${!isKnown ? '–' : member.leader ? 'leader' : member.membership}</td>
             <td>${state(member, status, known, ahead)}</td>
-            <td class="number">${member.matchIndex < 0 ? '–' : count(ahead - member.matchIndex)}</td>
+            <td class="number">${!isKnown || member.matchIndex < 0 ? '–' : count(ahead - member.matchIndex)}</td>
             <td class="number">${status ? count(status.revision) : '–'}</td>
             <td class="number">${status ? bytes(status.diskFreeBytes) : '–'}</td>
             <td class="wide">${status?.version ?? '–'}</td>
@@ -127,21 +132,19 @@ function trust() {
 
 export default {
   title: 'Quorum',
-  answers: [own, members, capacity, certificates],
+  answers: [capacity, certificates],
 
   draw() {
-    const mine = own.look();
-    const list = members.look()?.members;
-    if (list && mine && seen !== mine) {
+    const {status: mine, members: list, problem} = health;
+    if (mine && seen !== mine) {
       seen = mine;
       askEach(list.map(member => member.node).filter(node => node !== mine.node));
     }
-    const problem = own.problem ?? members.problem;
     return html`
       <h1 class="hidden">Quorum</h1>
       ${problem ? html`<p class="problem" role="alert">${problem.message}</p>` : ''}
       ${mine?.warnings.map(warning => html`<p class="problem">${warning}</p>`) ?? ''}
-      ${list && mine ? table(list, mine) : ''}
+      ${mine ? table(list, mine) : ''}
       <div class="columns">${mine ? leadership(mine) : ''}${holdings()}${trust()}</div>`;
   },
 };

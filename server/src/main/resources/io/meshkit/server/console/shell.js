@@ -21,7 +21,7 @@ export function redraw() {
 /** The view and its parameters, as the address has them: #mesh?region=eu-1 */
 export function place() {
   const [view, search] = location.hash.slice(1).split('?');
-  return {view: view || 'mesh', parameters: Object.fromEntries(new URLSearchParams(search))};
+  return {view: view || 'overview', parameters: Object.fromEntries(new URLSearchParams(search))};
 }
 
 /** An address within the page. */

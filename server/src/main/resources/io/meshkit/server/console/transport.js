@@ -2,10 +2,11 @@
 
 import {html} from './lit-html.js';
 import {Answer} from './answer.js';
-import {clock, count} from './format.js';
+import {clock, count, plural} from './format.js';
+import {linkWith, place} from './shell.js';
 
 const statistics = new Answer('omnirelay/control/transport');
-const events = new Answer('omnirelay/control/downgrade-events?limit=100');
+const events = new Answer('omnirelay/control/downgrade-events?limit=1024');
 
 /** In words; the names are those of the API. */
 const REASONS = {
@@ -24,7 +25,7 @@ const REASONS = {
 const sum = (list, key) => {
   const sums = new Map();
   list.forEach(each => sums.set(each[key], (sums.get(each[key]) ?? 0) + each.calls));
-  return [...sums].sort((a, b) => b[1] - a[1]);
+  return [...sums].filter(([, calls]) => calls > 0).sort((a, b) => b[1] - a[1]);
 };
 
 function shares(title, pairs, explain = () => '') {
@@ -51,10 +52,22 @@ const policy = ({policy: found}) => html`
     <ul class="plain">${found.exceptions.map(each => html`<li>${each.target} <span class="soft">excepted by ${each.approvedBy} for ${each.daysToExpiry} days</span></li>`)}</ul>
   </section>`;
 
-const recent = found => html`
+const EVENTS_MAX = 100;
+
+const isOfConsole = each => each.reason === 'browser' || each.endpoint?.startsWith('/console');
+
+/** The statistics without the calls of web pages. A browser that does not use HTTP/3 over TLS uses HTTP/2. */
+function withoutPages(found, pageCalls) {
+  return {
+    negotiated: [...found.negotiated.filter(each => !isOfConsole(each)), {transport: 'http2', calls: -pageCalls}],
+    downgrades: found.downgrades.filter(each => !isOfConsole(each)),
+  };
+}
+
+const recent = list => html`
   <section class="whole"><h2>Latest downgrades</h2>
     <table class="list"><thead><tr><th>When</th><th>Reason</th><th>Transport</th><th>Service</th><th>From</th><th class="number">Calls</th></tr></thead>
-      <tbody>${found.events.toReversed().map(each => html`
+      <tbody>${list.slice(-EVENTS_MAX).toReversed().map(each => html`
         <tr><td class="time">${clock(each.time)}</td><td>${each.reason}${each.refused ? html` <span class="bad">refused</span>` : ''}</td><td>${each.transport}</td>
           <td class="long">${each.endpoint}</td><td>${each.remote}</td><td class="number">${count(each.calls)}</td></tr>`)}</tbody></table>
   </section>`;
@@ -65,18 +78,22 @@ export default {
 
   draw() {
     const found = statistics.look();
-    const latest = events.look();
+    const withPages = place().parameters.pages === 'yes';
+    const latest = (events.look()?.events ?? []).filter(each => withPages || !isOfConsole(each));
+    const pageCalls = found?.downgrades.find(isOfConsole)?.calls ?? 0;
+    const shown = found && !withPages ? withoutPages(found, pageCalls) : found;
     return html`
       <h1 class="hidden">Transport</h1>
       ${statistics.problem ? html`<p class="problem" role="alert">${statistics.problem.message}</p>` : ''}
       ${found ? html`
-        <p class="soft">As ${found.node} has counted since its start</p>
+        <p class="soft banner">As ${found.node} has counted since its start. ${plural(pageCalls, 'call')} of web pages such as this console
+          ${withPages ? 'are included' : 'are left out'}. <a href=${linkWith({pages: withPages ? '' : 'yes'})}>${withPages ? 'Leave them out' : 'Include them'}</a></p>
         <div class="columns">
-          ${shares('Calls by transport', sum(found.negotiated, 'transport'))}
-          ${shares('Downgrades by reason', sum(found.downgrades, 'reason'), name => REASONS[name] ?? '')}
+          ${shares('Calls by transport', sum(shown.negotiated, 'transport'))}
+          ${shares('Downgrades by reason', sum(shown.downgrades, 'reason'), name => REASONS[name] ?? '')}
           ${connections(found)}
           ${policy(found)}
         </div>` : ''}
-      ${latest?.events.length ? recent(latest) : ''}`;
+      ${latest.length ? recent(latest) : ''}`;
   },
 };

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 class ConsoleFilesTest {
     private static final Path DIRECTORY = Path.of("src/main/resources/io/meshkit/server/console");
-    private static final Pattern REFERENCE = Pattern.compile("(?:from|src=|href=)\\s*['\"]([^'\"#]+)['\"]");
+    private static final Pattern REFERENCE = Pattern.compile("(?:from|import\\(?|src=|href=)\\s*['\"]([^'\"#]+)['\"]");
 
     private static final Map<String, Route> ROUTES =
             ConsoleFiles.routes().stream().collect(Collectors.toMap(Route::path, route -> route));
@@ -44,8 +44,9 @@ class ConsoleFilesTest {
     void everyReference_isRelativeAndLeadsToAFile() throws Exception {
         TreeSet<String> missing = new TreeSet<>();
         for (String path : ROUTES.keySet()) {
-            if (path.endsWith(".js") || path.equals("/console")) {
-                String text = new String(get(path, Map.of()).body(), StandardCharsets.UTF_8);
+            String text = new String(get(path, Map.of()).body(), StandardCharsets.UTF_8);
+            // The libraries in lib import nothing, but their comments and messages look like references.
+            if ((path.endsWith(".js") && !path.startsWith("/console/lib/")) || path.equals("/console")) {
                 REFERENCE.matcher(text).results().map(found -> found.group(1)).forEach(reference -> {
                     String target = URI.create(path).resolve(reference).toString();
                     if (reference.startsWith("/") || !ROUTES.containsKey(target)) {

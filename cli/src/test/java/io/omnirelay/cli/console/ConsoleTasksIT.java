@@ -1,0 +1,290 @@
+package io.omnirelay.cli.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnirelay.cli.Cli;
+import io.omnirelay.cli.TestPorts;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The tasks for which people open the console, done in Chromium against a quorum of three nodes. */
+@Tag("nightly")
+@Timeout(180)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class ConsoleTasksIT {
+    private static final String SETTINGS = "# <b>Orders</b>\nport: 8080\nhost: a\nzone: b\nretries: 3\n";
+
+    @TempDir
+    static Path directory;
+
+    private static Cli cli;
+    private static Browser browser;
+    private static RunningConsole console;
+
+    @BeforeAll
+    static void start() throws Exception {
+        browser = Browser.open(directory.resolve("profile"));
+        cli = new Cli(directory);
+        cli.ok("quorum", "up", "--base-port", Integer.toString(TestPorts.base(3)), "--wait", "180");
+        console = RunningConsole.start(directory.resolve("quorum"));
+        visit("");
+        browser.awaitText("The registry is empty");
+        console.fill(12, i -> """
+                {"registerPeer": {"peer": {"id": "orders-%d", "role": "orders", "meshVersion": "%s",
+                  "endpoints": [{"transport": "grpc", "address": "10.7.0.%d:8443"}]}}}""".formatted(i, i < 9 ? "1.4" : "1.5", 12 - i));
+    }
+
+    @AfterAll
+    static void stop() throws InterruptedException {
+        if (browser != null) {
+            browser.close();
+        }
+        if (console != null) {
+            console.process().destroyForcibly();
+        }
+        if (cli != null) {
+            cli.run("quorum", "down");
+        }
+    }
+
+    /** The complaints include whatever the content security policy has refused. */
+    @AfterEach
+    void noScriptFailed() {
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    private static void visit(String place) {
+        browser.visit(console.address() + "/console" + place);
+    }
+
+    private static void assertAccessible() throws Exception {
+        assertThat(Accessibility.faults(browser)).isEmpty();
+    }
+
+    private static void store(String name, String content) throws Exception {
+        Path file = Files.writeString(directory.resolve(name + ".yaml"), content);
+        cli.ok("mesh", "config", "put", name, "-f", file.toString());
+    }
+
+    private static String stored(String name) {
+        return cli.ok("mesh", "config", "get", name);
+    }
+
+    /** Selects a line of the editor, counted from 0, and types over it. */
+    private static void typeOverLine(int line, String text) throws InterruptedException {
+        browser.await("document.querySelector('.CodeMirror')?.CodeMirror.getOption('readOnly') === false");
+        browser.eval("""
+                (editor => {editor.focus(); editor.setSelection({line: %d, ch: 0}, {line: %d})})(
+                    document.querySelector('.CodeMirror').CodeMirror)""".formatted(line, line));
+        browser.insert(text);
+    }
+
+    @Test
+    void serviceWithoutTraffic_isExplained() throws Exception {
+        console.post("/meshkit/peers", """
+                {"peer": {"id": "billing-1", "role": "billing", "endpoints": [{"transport": "grpc", "address": "10.8.0.1:80"}]}}""");
+        console.post("/meshkit/peers", """
+                {"peer": {"id": "billing-2", "role": "billing"}}""");
+        console.post("/meshkit/peers/billing-1:cordon", "{}");
+
+        visit("#overview");
+        browser.awaitText("1 without traffic");
+        browser.awaitText("on 3 nodes");
+        assertAccessible();
+        browser.follow("billing");
+
+        browser.awaitText("This service gets no traffic");
+        browser.awaitText("DNS is disabled on node-");
+        browser.awaitText("connected to node-1, node-2, node-3");
+        assertThat(browser.text()).contains("cordoned (1 instance)", "Left out: no grpc");
+        assertAccessible();
+        console.post("/meshkit/peers/billing-1:uncordon", "{}");
+        browser.awaitText("1 of 2 instances gets traffic");
+    }
+
+    @Test
+    void tenPercent_isShiftedToACanary() throws Exception {
+        cli.ok("mesh", "services", "put", "orders", "--split", "1.4=100,1.5=0", "--retries", "2", "--label", "a=b");
+        visit("#services");
+        browser.follow("orders");
+        browser.awaitText("Its subset 1-5 has weight 0");
+
+        browser.press("Edit split");
+        browser.awaitText("Add subset");
+        browser.type("weight-0", "90");
+        browser.type("weight-1", "10");
+        browser.awaitText("10 % of the traffic, on 3 instances");
+        browser.press("Apply split");
+        browser.awaitText("1-5\t3\t0 %\t10 %");
+        assertAccessible();
+        assertThat(console.send("GET", "/meshkit/services/orders", "").body()).contains("\"weight\":100");
+        browser.confirm("Apply split", "canary");
+
+        browser.awaitText("in 1-5, which gets 10 %");
+        assertThat(console.send("GET", "/meshkit/services/orders", "").body())
+                .contains("\"weight\":90}", "\"weight\":10}", "\"retries\":2", "\"a\":\"b\"");
+    }
+
+    @Test
+    void configFile_isChangedAndRolledBack() throws Exception {
+        String windows = SETTINGS.replace("\n", "\r\n");
+        store("orders", windows);
+        visit("#config");
+        browser.follow("orders");
+
+        typeOverLine(4, "port: 1");
+        browser.awaitText("Line 5: duplicated mapping key");
+        assertThat(browser.eval("document.querySelector('.cm-comment').innerText"))
+                .isEqualTo("# <b>Orders</b>");
+        typeOverLine(4, "retries: 5");
+        browser.awaitText("You have unsaved changes");
+        assertAccessible();
+        browser.press("Save");
+        browser.awaitText("+retries: 5");
+        assertThat(stored("orders")).isEqualTo(windows);
+        browser.confirm("Save", "retry more");
+        assertThat(stored("orders")).isEqualTo(windows.replace("retries: 3", "retries: 5"));
+
+        browser.awaitText("retry more");
+        browser.follow("Version 1");
+        browser.awaitText("+retries: 3");
+        browser.act("Roll back", "too many retries");
+        browser.awaitText("Version 3");
+        assertThat(stored("orders")).isEqualTo(windows);
+    }
+
+    @Test
+    void configSavedBySomeoneElse_isNotOverwritten() throws Exception {
+        store("shared", SETTINGS);
+        visit("#config?name=shared");
+        typeOverLine(4, "retries: 5");
+        browser.press("Save");
+        browser.awaitText("+retries: 5");
+
+        String theirs = SETTINGS.replace("8080", "9090");
+        store("shared", theirs);
+        browser.type("reason", "retry more");
+        browser.awaitText("Someone else saved this document first");
+        browser.press("Cancel");
+
+        browser.awaitText("saved version 2 while you were editing");
+        assertThat(stored("shared")).isEqualTo(theirs);
+        browser.press("Merge both changes");
+        browser.act("Save", "retry more");
+        assertThat(stored("shared")).isEqualTo(theirs.replace("retries: 3", "retries: 5"));
+    }
+
+    @Test
+    void lockHolder_isFound() throws Exception {
+        for (String candidate : List.of("reporter-a", "reporter-b")) {
+            console.post("/meshkit/leaders/nightly-report:campaign", """
+                    {"candidateId": "%s", "ttl": "3600s", "queue": true}""".formatted(candidate));
+        }
+        String token = console.send("GET", "/meshkit/leaders/nightly-report", "")
+                .body()
+                .replaceAll("(?s).*\"fencingToken\":(\\d+).*", "$1");
+        visit("#workers");
+        browser.follow("nightly-report");
+
+        browser.awaitText("Held by\nreporter-a");
+        assertThat(browser.text()).contains("Fencing token\n" + token, "reporter-b since");
+        assertAccessible();
+        console.post("/meshkit/leaders/nightly-report:resign", "{\"candidateId\": \"reporter-a\"}");
+        browser.awaitText("Held by\nreporter-b");
+    }
+
+    @Test
+    void peer_isFoundByItsIpAddress() throws Exception {
+        visit("#access");
+
+        browser.key("/");
+        browser.await("document.activeElement.name === 'search'");
+        browser.insert("10.7.0.1");
+        browser.awaitText("10.7.0.12:8443");
+        assertAccessible();
+        browser.key("Enter");
+
+        browser.await("document.getElementById('peer')?.innerText === 'orders-11'");
+    }
+
+    @Test
+    void previews_nameTheShardsThatMove() throws Exception {
+        console.post("/meshkit/rebalance-policies", """
+                {"rebalancePolicy": {"namespace": "carts", "mode": "manual", "owners": "peers", "planPercentMax": 50}}""");
+        console.fill(4, i -> """
+                {"upsertShard": {"shard": {"namespace": "carts", "shardId": "cart-%d", "ownerNodeId": "orders-0"}}}""".formatted(i));
+
+        visit("#shards");
+        browser.press("Plan");
+        browser.awaitText("orders-0\t4\t2");
+        assertThat(browser.text()).containsPattern("cart-\\d\torders-0\torders-\\d+");
+        browser.press("Cancel");
+
+        visit("#mesh?peer=orders-0");
+        browser.press("Drain");
+        browser.awaitText("4 shards will move");
+        assertThat(browser.text()).contains("cart-0", "cart-3");
+        browser.press("Cancel");
+    }
+
+    @Test
+    void audit_wrapsLongReasons_andKeepsTheLinesOfADiff() throws Exception {
+        store("audited", SETTINGS);
+        Path file = Files.writeString(directory.resolve("next.yaml"), SETTINGS.replace("8080", "81"));
+        cli.ok("mesh", "config", "put", "audited", "-f", file.toString(), "--reason", "x".repeat(400));
+
+        visit("#audit?kind=config&name=audited");
+        browser.awaitText("xxxx");
+        browser.eval("document.querySelector('.audit tbody a').click()");
+
+        browser.awaitText("-port: 8080\n+port: 81\n");
+        assertThat(browser.eval("(table => table.offsetWidth <= table.parentNode.offsetWidth)"
+                        + "(document.querySelector('.audit'))"))
+                .isEqualTo("true");
+    }
+
+    /** This test runs last, because it leaves no quorum. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void lostNode_isShownInEveryView() throws Exception {
+        kill("node-3");
+
+        List<String> views = browser.eval("[...document.querySelectorAll('nav a')].map(link => link.hash).join('\\n')")
+                .lines()
+                .toList();
+        assertThat(views).contains("#overview", "#mesh", "#access");
+        for (String view : views) {
+            visit(view);
+            browser.awaitText("node-3 is unreachable. The registry still works");
+        }
+        visit("#quorum");
+        browser.awaitText("node-3\t–\tunreachable\t–");
+        assertAccessible();
+
+        kill("node-1");
+        browser.awaitText("No quorum.");
+        assertThat(browser.text()).doesNotContain("connection lost");
+        visit("?reloaded#mesh");
+        browser.awaitText("No quorum.");
+    }
+
+    private static void kill(String node) throws Exception {
+        String pid = Files.readString(directory.resolve("quorum").resolve(node).resolve("pid"));
+        ProcessHandle process = ProcessHandle.of(
+                        Long.parseLong(pid.lines().findFirst().orElseThrow().strip()))
+                .orElseThrow();
+        process.destroyForcibly();
+        process.onExit().join();
+    }
+}

@@ -1,0 +1,33 @@
+package io.meshkit.server.console;
+
+import io.meshkit.domain.access.VerbRule;
+import io.meshkit.options.Scope;
+import io.meshkit.options.VerbKind;
+import io.meshkit.server.access.Authenticator;
+import io.meshkit.server.access.Presented;
+import io.meshkit.server.config.ServerConfig;
+import io.omnirelay.transport.Route;
+import io.omnirelay.transport.json.JsonText;
+
+/** Tells the console the DNS domain and port of this node, so that it can show the DNS names of a service. */
+public final class ConsoleDns {
+    private static final String PATH = "/console/dns";
+    private static final VerbRule RULE = new VerbRule(PATH, Scope.SCOPE_OBSERVE, VerbKind.VERB_KIND_NODE, false);
+
+    private ConsoleDns() {}
+
+    /** The answer has no domain and no port if DNS is disabled. */
+    public static Route route(Authenticator authenticator, ServerConfig config) {
+        StringBuilder json = JsonText.quote(new StringBuilder("{\"node\":"), config.node());
+        ServerConfig.Dns dns = config.dns();
+        if (dns != null) {
+            JsonText.quote(json.append(",\"domain\":"), dns.domain());
+            json.append(",\"port\":").append(dns.port());
+        }
+        String body = json.append("}\n").toString();
+        return new Route(PATH, request -> {
+            authenticator.authorize(Presented.of(request.headers().get("authorization"), request.session()), RULE);
+            return Route.Response.json(200, body);
+        });
+    }
+}

@@ -1,0 +1,56 @@
+// The list of config documents.
+
+import {html} from './lit-html.js';
+import {may} from './api.js';
+import {documentAnswers, documentDrawn, documentPage, formatOf} from './document.js';
+import {ago, count, matcherOf, who} from './format.js';
+import {Live} from './live.js';
+import {rows} from './rows.js';
+import {link, place, redraw, replace} from './shell.js';
+
+/** The content may be large, so only that of the open document is kept. */
+const keep = config => ({name: config.name, meta: config.meta, format: formatOf(config)});
+
+let live = null;
+
+const columns = [
+  {title: 'Document', cell: each => html`<a href=${link('config', {name: each.name})}>${each.name}</a>`},
+  {title: 'Format', cell: each => each.format},
+  {title: 'Version', class: 'wide', cell: each => count(each.meta.version)},
+  {title: 'Labels', class: 'wide', cell: each => Object.entries(each.meta.labels).map(pair => pair.join('=')).join(', ')},
+  {title: 'Changed', cell: each => `${ago(each.meta.updatedAt)} by ${who(each.meta.updatedBy)}`},
+];
+
+function list({q = ''}) {
+  const items = live.list('config').filter(matcherOf(q, each => [each.name, each.format]));
+  return html`
+    <h1 class="hidden">Config</h1>
+    <div class="filters" role="search">
+      <input type="search" aria-label="Filter documents" placeholder="Name, format, or label=value" .value=${q} @input=${e => replace({q: e.target.value})}>
+      ${may('PutConfig', {}, redraw) ? html`<button type="button" @click=${() => (location.hash = link('config', {create: 'yes'}))}>New document</button>` : ''}
+    </div>
+    ${live.state === 'refused' ? html`<p class="problem">${live.problem.message}</p>` : ''}
+    ${rows({id: 'documents', label: 'Config documents', columns, items, key: each => each.name})}
+    ${live.whole && items.length === 0 ? html`<p class="soft">${q ? 'No document matches.' : 'There are no config documents yet.'}</p>` : ''}`;
+}
+
+export default {
+  title: 'Config',
+  answers: documentAnswers,
+
+  opened(moved) {
+    live ??= new Live(['config'], moved, keep);
+    live.start();
+  },
+
+  closed() {
+    live.stop();
+  },
+
+  draw() {
+    const {parameters} = place();
+    return parameters.name || parameters.create ? documentPage(parameters) : list(parameters);
+  },
+
+  drawn: documentDrawn,
+};

@@ -1,0 +1,229 @@
+// One config document: its editor, its history, and rollbacks.
+
+import {html} from './lit-html.js';
+import {button} from './action.js';
+import {may} from './api.js';
+import {Answer} from './answer.js';
+import {merge, textDiff} from './diff.js';
+import {ago, clock, count, who} from './format.js';
+import {announce, link, linkWith, place, redraw} from './shell.js';
+
+const EXTENSIONS = {yaml: 'yaml', json: 'json', properties: 'properties', text: 'txt', structured: 'json'};
+const VALIDATION_DELAY_MS = 200;
+
+export const formatOf = config => config.text?.format ?? 'structured';
+
+const textOf = config => (config.text ? config.text.content : `${JSON.stringify(config.document ?? {}, null, 2)}\n`);
+const pathOf = name => `meshkit/config/${encodeURIComponent(name)}`;
+const below = suffix => (place().parameters.name ? pathOf(place().parameters.name) + suffix : '');
+
+const latest = new Answer(() => below(''), 1000);
+const history = new Answer(() => below('/history'), 1000);
+const version = new Answer(() => (place().parameters.revision ? below(`/history/${encodeURIComponent(place().parameters.revision)}`) : ''), 1e9);
+
+export const documentAnswers = [latest, history, version];
+
+/** Edits by document name, which survive a visit to another view. A new document has the empty name. */
+const drafts = new Map();
+
+/** @param base the version that is edited; null for a new document */
+const draftOf = base => {
+  const original = base ? textOf(base) : '';
+  return {base, name: base?.name ?? '', format: base ? formatOf(base) : 'yaml', original, text: original, error: null};
+};
+
+const isEdited = draft => draft.text !== draft.original;
+
+addEventListener('beforeunload', event => [...drafts.values()].some(isEdited) && event.preventDefault());
+
+let library = null;
+let loading = null;
+let loadProblem = null;
+let editor = null;
+let shown = null;
+let timer = 0;
+
+function update(draft, fields) {
+  Object.assign(draft, fields);
+  clearTimeout(timer);
+  timer = setTimeout(() => {
+    draft.error = library?.validate(draft.format, draft.text) ?? null;
+    redraw();
+  }, VALIDATION_DELAY_MS);
+  redraw();
+}
+
+/** The part of a change that saving and rolling back have in common. */
+const put = (name, base) => ({
+  verb: 'PutConfig',
+  on: base ? {name} : {},
+  isMain: true,
+  method: 'PUT',
+  path: pathOf(name),
+  headers: base ? {'if-match': `"${base.meta.modRevision}"`} : {'if-none-match': '*'},
+  preview: ({config}) => html`
+    ${base && formatOf(base) !== formatOf(config) ? html`<p>The format changes from ${formatOf(base)} to ${formatOf(config)}.</p>` : ''}
+    ${textDiff(base ? textOf(base) : '', textOf(config))}`,
+});
+
+const ifMatch = base => (base ? ['--if-match', String(base.meta.modRevision)] : []);
+
+function saved(name, {config}) {
+  if (place().parameters.name === name) {
+    latest.set({config});
+    history.fetch();
+  }
+  location.hash = link('config', {name});
+}
+
+function save(draft, key) {
+  const {base, name, format, text} = draft;
+  const file = `${name}.${EXTENSIONS[format]}`;
+  return {
+    ...put(name, base),
+    label: 'Save',
+    title: `Save ${name}`,
+    isDisabled: !name || (base && !isEdited(draft)) || (format === 'structured' && library?.validate(format, text) !== null),
+    get body() {
+      return format === 'structured' ? {document: JSON.parse(text)} : {text: {format, content: text}};
+    },
+    conflict: base
+      ? 'Someone else saved this document first, so nothing was saved. Your text is still in the editor. Close this dialog to see their changes.'
+      : `A document named ${name} already exists, so nothing was saved. Choose another name.`,
+    command: ['mesh', 'config', 'put', name, '-f', file, '--format', format, ...ifMatch(base)],
+    commandNote: `The command reads your text from the file ${file}.`,
+    after(answer) {
+      drafts.delete(key);
+      saved(name, answer);
+    },
+  };
+}
+
+const rollback = (old, current) => ({
+  ...put(old.name, current),
+  on: {name: old.name},
+  label: 'Roll back',
+  title: `Roll back ${old.name} to version ${old.meta.version}`,
+  // A deleted document gets its labels back, as with the command.
+  body: {...(old.text ? {text: old.text} : {document: old.document ?? {}}), setLabels: current ? {} : old.meta.labels},
+  conflict: 'Someone else changed this document in the meantime, so nothing was rolled back. Close this dialog to see the new differences.',
+  command: ['mesh', 'config', 'rollback', old.name, '--to', String(old.meta.modRevision), ...ifMatch(current)],
+  after: answer => saved(old.name, answer),
+});
+
+function discard(key) {
+  drafts.delete(key);
+  redraw();
+}
+
+function conflict(draft, current) {
+  const theirs = textOf(current);
+  const rebase = text => update(draft, {...draftOf(current), text});
+  const combine = () => {
+    const merged = merge(draft.original, draft.text, theirs);
+    if (merged === false) {
+      announce('You both changed the same lines. Keep your text and add their changes to it, or discard yours.');
+    } else {
+      rebase(merged);
+    }
+  };
+  return html`
+    <div class="problem conflict">
+      <p role="alert"><b>${who(current.meta.updatedBy)} saved version ${count(current.meta.version)} while you were editing.</b> Your text has not been saved. These are their changes:</p>
+      ${textDiff(draft.original, theirs)}
+      <div class="actions">
+        <button type="button" @click=${combine}>Merge both changes</button>
+        <button type="button" @click=${() => rebase(draft.text)}>Keep only my text</button>
+      </div>
+    </div>`;
+}
+
+function editing(key, current) {
+  let draft = drafts.get(key);
+  if (!draft || (current && !isEdited(draft) && draft.base?.meta.modRevision !== current.meta.modRevision)) {
+    draft = drafts.set(key, draftOf(current)).get(key);
+  }
+  const isBehind = current && draft.base?.meta.modRevision !== current.meta.modRevision;
+  const isDeleted = key && !current;
+  const mayEdit = may('PutConfig', key ? {name: key} : {}, redraw);
+  shown = {draft, readOnly: !mayEdit};
+  const {error} = draft;
+  return html`
+    ${isBehind ? conflict(draft, current) : ''}
+    ${isDeleted ? html`<p class="problem" role="alert">This document was deleted while you were editing. If you save, it is created again.</p>` : ''}
+    ${key ? '' : html`
+      <div class="fields narrow">
+        <label>Name <input name="document" autocomplete="off" maxlength="128" .value=${draft.name} @input=${e => update(draft, {name: e.target.value.trim()})}></label>
+        <label>Format <select @change=${e => update(draft, {format: e.target.value})}>
+          ${Object.keys(EXTENSIONS).map(each => html`<option ?selected=${each === draft.format}>${each}</option>`)}</select></label>
+      </div>`}
+    ${loadProblem ? html`<p class="problem" role="alert">The editor could not be loaded. Reload the page to try again.</p>` : ''}
+    <div class="actions toolbar">
+      ${isBehind ? '' : button(save(isDeleted ? {...draft, base: null} : draft, key))}
+      ${isEdited(draft) ? html`<button type="button" @click=${() => discard(key)}>Discard my changes</button>` : ''}
+      <p class=${error ? 'bad long' : 'soft'} role="status">${error ? `${error.line ? `Line ${error.line}: ` : ''}${error.message}`
+        : mayEdit === false ? 'You may read this document, but not change it.' : isEdited(draft) ? 'You have unsaved changes.' : ''}</p>
+    </div>
+    <div id="editor"></div>`;
+}
+
+function earlier(current) {
+  const old = version.look()?.config;
+  if (!old) {
+    return html`<p class=${version.problem ? 'problem' : 'soft'}>${version.problem?.message ?? '…'}</p>`;
+  }
+  const isCurrent = old.meta.modRevision === current?.meta.modRevision;
+  return html`
+    <h2>Version ${count(old.meta.version)}, saved ${clock(old.meta.updatedAt)} by ${who(old.meta.updatedBy)}</h2>
+    <div class="actions">${isCurrent ? '' : button(rollback(old, current))}<a href=${linkWith({revision: ''})}>Back to the current version</a></div>
+    ${isCurrent ? '' : html`<h3>What a rollback would change</h3>${textDiff(current ? textOf(current) : '', textOf(old))}`}
+    <h3>Content</h3>
+    <pre>${textOf(old)}</pre>`;
+}
+
+const versions = revision => html`
+  <aside class="side" aria-labelledby="versions">
+    <h2 id="versions">History</h2>
+    ${history.problem ? html`<p class="soft">${history.problem.message}</p>` : ''}
+    <ul class="plain history">${(history.look()?.versions ?? []).map((each, i) => html`
+      <li>${each.deleted ? 'Deleted' : html`
+        <a href=${linkWith({revision: i ? each.revision : ''})} aria-current=${(revision ? String(each.revision) === revision : i === 0) ? 'true' : 'false'}>Version ${count(each.version)}</a>`}
+        <span class="soft" title=${clock(each.updatedAt)}>${who(each.updatedBy)}, ${ago(each.updatedAt)}</span>
+        ${each.reason ? html`<br>${each.reason}` : ''}${each.changeTicket ? html` <span class="tag">${each.changeTicket}</span>` : ''}</li>`)}</ul>
+  </aside>`;
+
+export function documentPage({name = '', revision = ''}) {
+  shown = null;
+  const found = latest.look();
+  const isMissing = latest.problem?.status === 404;
+  const current = isMissing ? null : found?.config ?? null;
+  let content = '';
+  if (name && revision && (current || isMissing)) {
+    content = earlier(current);
+  } else if (!name || current || (isMissing && drafts.has(name) && isEdited(drafts.get(name)))) {
+    content = editing(name, current);
+  } else if (isMissing) {
+    content = html`<p>There is no document with this name. If it was deleted, choose a version in its history to bring it back.</p>`;
+  }
+  return html`
+    <h1 class="long"><a href=${link('config')}>Config</a> / ${name || 'New document'} ${current ? html`<span class="tag">${formatOf(current)}</span>` : ''}</h1>
+    ${latest.problem && !isMissing ? html`<p class="problem" role="alert">${latest.problem.message}</p>` : ''}
+    <div class="split document"><div class="main">${content}</div>${name ? versions(revision) : ''}</div>`;
+}
+
+/** The editor owns its part of the page, so it is updated after the templates are drawn. */
+export function documentDrawn() {
+  const host = document.getElementById('editor');
+  if (!host) {
+    return;
+  }
+  if (!library) {
+    loading ??= import('./editor.js').then(module => (library = module), problem => (loadProblem = problem)).then(redraw);
+    return;
+  }
+  if (editor?.host !== host) {
+    editor = new library.Editor(host, text => update(shown.draft, {text}));
+  }
+  const {draft: {text, format, error}, readOnly} = shown;
+  editor.show({text, format, readOnly, errorLine: error?.line});
+}

@@ -1,0 +1,123 @@
+// The search of every view: finds records by name, address or label.
+
+import {html} from './lit-html.js';
+import {get, query} from './api.js';
+import {count, matcherOf} from './format.js';
+import {matcher} from './mesh.js';
+import {link, redraw} from './shell.js';
+import {conditionOf} from './signs.js';
+
+const PER_KIND_MAX = 6;
+const DELAY_MS = 150;
+
+let search = null;
+let timer = 0;
+
+export function openSearch() {
+  if (!document.querySelector('dialog')) {
+    search = {text: '', remote: [], isPending: false, problem: null};
+    redraw();
+  }
+}
+
+function close() {
+  clearTimeout(timer);
+  document.getElementById('search')?.close();
+  search = null;
+  redraw();
+}
+
+addEventListener('keydown', event => {
+  const isTyping = event.target.closest?.('input, textarea, select');
+  if (document.querySelector('header') && (event.key === 'k' ? event.ctrlKey || event.metaKey : event.key === '/' && !isTyping)) {
+    event.preventDefault();
+    openSearch();
+  }
+});
+
+/** Asks the registry for the kinds of records that the page does not hold. */
+async function ask(asked, text) {
+  const isLabel = text.includes('=');
+  const filter = query({[isLabel ? 'labelSelector' : 'search']: text, pageSize: PER_KIND_MAX});
+  const services = async () => (isLabel
+    ? (await get(`meshkit/services?${filter}`)).services
+    : (await (asked.services ??= get('meshkit/service-status'))).services.filter(matcherOf(text, each => [each.name])).slice(0, PER_KIND_MAX));
+  const results = await Promise.allSettled([
+    services().then(found => found.map(({name}) => ({kind: 'Service', name, href: link('services', {name})}))),
+    get(`meshkit/config?${filter}`).then(found => found.configs.map(({name}) => ({kind: 'Config', name, href: link('config', {name})}))),
+    get(`meshkit/leaders?${filter}`).then(found => found.leaderships.map(({scope, leaderId}) => (
+      {kind: 'Lock', name: scope, note: `held by ${leaderId || 'nobody'}`, href: link('workers', {lock: scope})}))),
+    get(`meshkit/shards?${filter}`).then(found => found.shards.map(({namespace, shardId}) => (
+      {kind: 'Shard', name: `${namespace}/${shardId}`, href: link('shards', {namespace, q: shardId})}))),
+  ]);
+  if (asked.text.trim() === text) {
+    // A half-typed selector and a kind that the user may not read are no failures.
+    const problem = results.find(each => each.reason && ![400, 403].includes(each.reason.status))?.reason;
+    Object.assign(asked, {remote: results.flatMap(each => each.value ?? []), isPending: false, problem});
+    redraw();
+  }
+}
+
+function typed(text) {
+  Object.assign(search, {text, remote: [], isPending: text.trim() !== '', problem: null});
+  clearTimeout(timer);
+  if (search.isPending) {
+    timer = setTimeout(ask, DELAY_MS, search, text.trim());
+  }
+  redraw();
+}
+
+function results(live) {
+  const text = search.text.trim();
+  if (!text) {
+    return [];
+  }
+  // 10.0.0.1 should come before 10.0.0.17.
+  const isExact = peer => peer.id === text || peer.endpoints.some(({address}) => address === text || address.startsWith(`${text}:`));
+  const peers = live.list('peer').filter(matcher(text));
+  const found = [
+    ...[...peers.filter(isExact), ...peers.filter(peer => !isExact(peer))].slice(0, PER_KIND_MAX).map(peer => ({
+      kind: 'Peer', name: peer.id, isExact: isExact(peer), href: link('mesh', {peer: peer.id}),
+      note: [peer.role, conditionOf(peer), ...peer.endpoints.map(each => each.address)].filter(Boolean).join(' · '),
+    })),
+    ...(peers.length > PER_KIND_MAX ? [{kind: 'Peers', name: `All ${count(peers.length)} matches`, href: link('mesh', {q: text})}] : []),
+    ...live.list('cluster').filter(matcherOf(text, each => [each.id])).slice(0, PER_KIND_MAX)
+        .map(({id, state}) => ({kind: 'Cluster', name: id, note: state, href: link('mesh', {q: id})})),
+    ...search.remote,
+  ];
+  const rank = each => (each.isExact || each.name === text ? 0 : 1);
+  return found.sort((a, b) => rank(a) - rank(b));
+}
+
+function navigate(event, live) {
+  const stops = [...event.currentTarget.querySelectorAll('input, a')];
+  const step = {ArrowDown: 1, ArrowUp: -1}[event.key];
+  if (step) {
+    event.preventDefault();
+    stops.at((stops.indexOf(document.activeElement) + step) % stops.length).focus();
+  } else if (event.key === 'Enter' && event.target === stops[0] && results(live).length) {
+    event.preventDefault();
+    location.hash = results(live)[0].href;
+    close();
+  }
+}
+
+/** The open search, or nothing. */
+export function searchDialog(live) {
+  if (!search) {
+    return '';
+  }
+  const found = results(live);
+  return html`
+    <dialog id="search" aria-label="Search" @close=${close} @keydown=${event => navigate(event, live)}>
+      <div class="command">
+        <input name="search" aria-label="Search" placeholder="Name, address, or label=value" autocomplete="off" spellcheck="false" autofocus @input=${e => typed(e.target.value)}>
+        <button type="button" @click=${close}>Close</button>
+      </div>
+      <ul class="plain results">${found.map(each => html`
+        <li><a href=${each.href} @click=${close}><span class="soft">${each.kind}</span><span>${each.name} <span class="soft">${each.note}</span></span></a></li>`)}</ul>
+      <p class="soft" role="status">${search.problem ? `The results may be incomplete: ${search.problem.message}`
+        : search.isPending ? 'Searching…' : found.length ? 'Use the arrow keys to choose, and Enter to open.'
+        : search.text.trim() ? 'Nothing matches.' : 'Finds peers, services, config documents, locks, shards and clusters.'}</p>
+    </dialog>`;
+}
