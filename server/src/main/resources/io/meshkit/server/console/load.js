@@ -86,7 +86,7 @@ function chart(title, field, unit) {
 
 export const loadCharts = () => html`
   <section><h2>Load</h2>
-    <div class="charts">${chart('Requests', 'rate', 'per s')}${chart('Latency, 99th percentile', 'latency', 'ms')}</div>
+    <div class="charts">${chart('Requests', 'rate', 'per s')}${chart('p99 latency', 'latency', 'ms')}</div>
     <p class="soft">${problem ? `The metrics cannot be read: ${problem.message}`
       : points.length > 1 ? `The last ${span((points.at(-1).at - points[0].at) / 1000)}, on ${nodes === 1 ? 'one node' : `${nodes} nodes`}.` : 'Collecting samples…'}</p>
   </section>`;
