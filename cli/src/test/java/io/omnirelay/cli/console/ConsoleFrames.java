@@ -78,7 +78,7 @@ class ConsoleFrames {
                             + open(browser, "quorum", "holds")
                             + open(browser, "replication", "no replication")
                             + open(browser, "transport", "Calls by transport")
-                            + open(browser, "audit", "PutService")
+                            + open(browser, "audit", "Transact")
                             + open(browser, "approvals", "No change waits")
                             + open(browser, "access", "mesh.admin everywhere")
                             + search(browser));
