@@ -92,7 +92,7 @@ function attention(live) {
             <span class="soft">${conditionOf(peer)} ${ago(peer.meta.updatedAt)}</span></li>`)}
       </ul>
       ${peers.length > WRONGS_MAX ? html`<p class="soft">and ${plural(peers.length - WRONGS_MAX, 'more peer', 'more peers')}: choose a state above</p>` : ''}
-      <h2>Clusters</h2>
+      <h2 ?hidden=${live.list('cluster').length === 0}>Clusters</h2>
       <ul class="plain">${live.list('cluster').map(cluster => html`
         <li><a href=${link('mesh', {region: cluster.region})}>${cluster.id}</a> <span class="soft">${cluster.state}, priority ${cluster.priority}</span></li>`)}
       </ul>
