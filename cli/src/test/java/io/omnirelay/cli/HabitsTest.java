@@ -17,28 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The forms that users of kubectl and consul type without reading the help. */
-class HabitsTest {
-    @TempDir
-    Path directory;
-
-    private DomainRegistry registry;
-    private Cli cli;
-
-    @BeforeEach
-    void start() throws Exception {
-        registry = new DomainRegistry(directory).upgraded();
-        cli = registry.cli(directory);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        registry.close();
-    }
-
-    private String file(String name, String text) throws IOException {
-        return Files.writeString(directory.resolve(name), text).toString();
-    }
-
+class HabitsTest extends CommandFixture {
     @Test
     void contexts_areNamedSelectedAndRemoved() throws Exception {
         Cli plain = new Cli(directory.resolve("state"));

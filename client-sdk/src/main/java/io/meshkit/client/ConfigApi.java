@@ -62,6 +62,10 @@ public class ConfigApi {
      * @throws io.meshkit.api.RegistryException if the document does not exist, cannot be read, or does not bind
      */
     public <T> LiveConfig<T> watch(String name, Class<T> type) {
+        return Answer.of(watchAsync(name, type));
+    }
+
+    public <T> CompletableFuture<LiveConfig<T>> watchAsync(String name, Class<T> type) {
         return LiveConfig.start(client, name, type);
     }
 

@@ -1,5 +1,13 @@
 package io.meshkit.client;
 
+import java.util.function.Function;
+
+import io.meshkit.client.internal.threads.UserFuture;
+
+import java.util.concurrent.TimeUnit;
+
+import java.util.concurrent.CompletableFuture;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.threads.Callbacks;
@@ -26,6 +34,9 @@ public final class LiveConfig<T> implements AutoCloseable {
 
     private final Class<T> type;
     private final List<Consumer<? super T>> listeners = new CopyOnWriteArrayList<>();
+    /** Completes when the document's state is known or the watch has ended, and with false at the deadline. */
+    private final CompletableFuture<Boolean> synced = new CompletableFuture<>();
+
     private final Informer<ConfigDocument> informer;
     private volatile @Nullable Bound<T> bound;
     private volatile @Nullable RegistryException problem;
@@ -38,32 +49,33 @@ public final class LiveConfig<T> implements AutoCloseable {
                 .start();
     }
 
-    /** Waits for the first value, for at most the client's deadline. */
-    static <T> LiveConfig<T> start(MeshKitClient client, String name, Class<T> type) {
+    /** Completes with the first value, within the client's deadline. If it fails or is cancelled, the watch stops. */
+    static <T> CompletableFuture<LiveConfig<T>> start(MeshKitClient client, String name, Class<T> type) {
         if (name.isEmpty()) {
             throw new IllegalArgumentException("the name of the config document is empty");
         }
         LiveConfig<T> live = new LiveConfig<>(client, name, type);
-        try {
-            boolean synced = live.informer.awaitSynced(client.settings().deadline());
-            if (live.bound != null) {
-                return live;
-            }
-            throw live.problem()
-                    .orElseGet(() -> synced
-                            ? notFound(name)
-                            : RegistryException.of(
-                                    ErrorCode.DEADLINE_EXCEEDED,
-                                    "config " + name + " could not be read in time",
-                                    "Check the quorum with omnirelay quorum status."));
-        } catch (InterruptedException e) {
-            live.close();
-            Thread.currentThread().interrupt();
-            throw RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, "interrupted while reading config " + name, "", e);
-        } catch (RuntimeException e) {
-            live.close();
-            throw e;
-        }
+        CompletableFuture<LiveConfig<T>> started = new CompletableFuture<>();
+        var unused = live.synced
+                .completeOnTimeout(false, client.settings().deadline().toNanos(), TimeUnit.NANOSECONDS)
+                .thenAccept(
+                        inTime -> {
+                            if (live.bound == null) {
+                                started.completeExceptionally(
+                                        live.problem().orElseGet(() -> inTime ? notFound(name) : timedOut(name)));
+                            }
+                            if (!started.complete(live)) {
+                                live.close();
+                            }
+                        });
+        return UserFuture.of(started, Function.identity(), LiveConfig::close, client.callbacks());
+    }
+
+    private static RegistryException timedOut(String name) {
+        return RegistryException.of(
+                ErrorCode.DEADLINE_EXCEEDED,
+                "config " + name + " could not be read in time",
+                "Check the quorum with omnirelay quorum status.");
     }
 
     private static RegistryException notFound(String name) {
@@ -136,6 +148,12 @@ public final class LiveConfig<T> implements AutoCloseable {
             if (failure != null) {
                 report(failure);
             }
+            synced.complete(failure != null);
+        }
+
+        @Override
+        public void synced(long revision) {
+            synced.complete(true);
         }
 
         private void report(RegistryException why) {

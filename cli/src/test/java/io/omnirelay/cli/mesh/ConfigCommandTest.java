@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh;
 
+import io.omnirelay.cli.CommandFixture;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
@@ -20,40 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class ConfigCommandTest {
+class ConfigCommandTest extends CommandFixture {
     private static final String YAML = "\uFEFF# Grüße\r\nversion: 1.10\r\nport: 80\r\n---\r\nextra: yes";
-
-    @TempDir
-    Path directory;
-
-    private DomainRegistry registry;
-    private Cli cli;
-
-    @BeforeEach
-    void start() throws Exception {
-        registry = new DomainRegistry(directory).upgraded();
-        cli = registry.cli(directory);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        registry.close();
-    }
-
-    private String file(String name, String text) throws IOException {
-        return Files.writeString(directory.resolve(name), text).toString();
-    }
-
-    private Cli.Result config(String... args) {
-        return cli.run(
-                Stream.concat(Stream.of("mesh", "config"), Stream.of(args)).toArray(String[]::new));
-    }
-
-    private String ok(String... args) {
-        Cli.Result result = config(args);
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        return result.out();
-    }
 
     private String put(String name, String fileName, String text) throws IOException {
         return ok("put", name, "-f", file(fileName, text), "-o", "jsonpath={.result.revision}");

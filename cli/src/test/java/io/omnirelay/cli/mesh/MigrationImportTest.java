@@ -1,5 +1,7 @@
 package io.omnirelay.cli.mesh;
 
+import io.omnirelay.cli.CommandFixture;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.omnirelay.cli.Cli;
@@ -16,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Imports from Consul and etcd. The inputs have the form that Consul 1.7 and etcdctl 3.4 write. */
-class MigrationImportTest {
+class MigrationImportTest extends CommandFixture {
     private static final String CONSUL_KV = """
             [{"key": "config/", "flags": 0, "value": ""},
              {"key": "config/empty", "flags": 0, "value": ""},
@@ -31,38 +33,6 @@ class MigrationImportTest {
             {"key":"L2NvbmZpZy9vcmRlcnMvZ3JlZXRpbmc=","create_revision":3,"mod_revision":3,"version":1,"value":"R3LDvMOfZQ=="}],
             "count":4}
             """;
-
-    @TempDir
-    Path directory;
-
-    private DomainRegistry registry;
-    private Cli cli;
-
-    @BeforeEach
-    void start() throws Exception {
-        registry = new DomainRegistry(directory).upgraded();
-        cli = registry.cli(directory);
-    }
-
-    @AfterEach
-    void stop() throws Exception {
-        registry.close();
-    }
-
-    private String file(String name, String text) throws IOException {
-        return Files.writeString(directory.resolve(name), text).toString();
-    }
-
-    private Cli.Result config(String... args) {
-        return cli.run(
-                Stream.concat(Stream.of("mesh", "config"), Stream.of(args)).toArray(String[]::new));
-    }
-
-    private String ok(String... args) {
-        Cli.Result result = config(args);
-        assertThat(result.exitCode()).as(result.err()).isZero();
-        return result.out();
-    }
 
     @ParameterizedTest
     @ValueSource(strings = {"consul-kv", "etcd"})

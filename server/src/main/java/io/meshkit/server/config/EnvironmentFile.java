@@ -75,9 +75,11 @@ final class EnvironmentFile {
             problems.add(where + ": expected KEY=VALUE");
             return;
         }
-        // A name alone takes its value from the environment, which overrides the file anyway.
         if (name.group(2) != null) {
             variables.put(name.group(1), new Raw(value(), where));
+        } else if (!environment.containsKey(name.group(1))) {
+            // A name alone takes its value from the environment, which overrides the file anyway.
+            warnings.add(where + ": " + name.group(1) + " has no value, here or in the environment");
         }
     }
 

@@ -73,9 +73,10 @@ class HandWrittenSettingsTest {
 
     @Test
     void unknownNames_andUnsetVariables_areWarnedAbout() throws Exception {
-        assertThat(load("OMNIRELAY_LOGLEVEL=debug\nomnirelay_log_level=debug\nOTHER=$UNSET\n")
+        assertThat(load("OMNIRELAY_LOGLEVEL=debug\nomnirelay_log_level=debug\nOTHER=$UNSET\nALONE\nSTAGE\n")
                         .warnings())
-                .hasSize(3)
+                .hasSize(4)
+                .anyMatch(warning -> warning.startsWith("node.env:4: ALONE has no value"))
                 .anyMatch(warning -> warning.startsWith("node.env:1: OMNIRELAY_LOGLEVEL is not a setting"))
                 .anyMatch(warning -> warning.startsWith("node.env:2: ") && warning.endsWith("OMNIRELAY_LOG_LEVEL?"))
                 .anyMatch(warning -> warning.startsWith("node.env:3: $UNSET is not set"));

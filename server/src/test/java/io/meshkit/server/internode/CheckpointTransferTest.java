@@ -105,7 +105,8 @@ class CheckpointTransferTest {
 
     @Test
     void receive_withoutRoom_isRefused_andLeavesNothing() {
-        long moreThanThereIs = directory.toFile().getUsableSpace() + 1;
+        // Not the free space, which grows whenever another test deletes a file.
+        long moreThanThereIs = directory.toFile().getTotalSpace() + 1;
 
         assertThatThrownBy(() -> new CheckpointReceiver(directory, moreThanThereIs)
                         .receive(parts("f", "rows").iterator()))

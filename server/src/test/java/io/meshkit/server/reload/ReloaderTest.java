@@ -115,7 +115,7 @@ class ReloaderTest {
         lookTwice();
         assertThat(slowMs.get()).isEqualTo(11);
 
-        Files.writeString(environment, "\n# why\nOMNIRELAY_LIMITS_SLOW_REQEST_MS=1\nnonsense\n");
+        Files.writeString(environment, "\n# why\nOMNIRELAY_LIMITS_SLOW_REQEST_MS=1\nno assignment\n");
         lookTwice();
         assertThat(slowMs.get()).isEqualTo(11);
         assertThat(reloader.history().getFirst().problems())

@@ -54,7 +54,7 @@ class ReadersTest {
         if (kind == null ? Set.of("ListPeers", "WatchPeers").contains(verb.name()) : kind.hasPeerRole()) {
             by.add("peer roles");
         }
-        if (kind == ConfigKind.CONFIG || verb.name().equals("WatchConfig")) {
+        if (kind == ConfigKind.CONFIG || Set.of("ListConfigHistory", "WatchConfig").contains(verb.name())) {
             by.add("config documents");
         }
         if (kind != null || lists && request.findFieldByName("label_selector") != null) {

@@ -105,12 +105,13 @@ class SupervisionTest {
     void run_drainsBeforeItStopsTheCommand_andForwardsOtherSignals() throws Exception {
         ServiceRun run = serviceRun("drain", "command:test -e '" + file("ready") + "'", NEVER, NEVER);
         Future<Integer> exit = background(() -> run.run(
-                shell("trap 'touch reloaded' HUP; trap 'exit 7' TERM; touch ready; while :; do sleep 0.05; done")));
+                shell("trap 'touch reloaded' USR1; trap 'exit 7' TERM; touch ready; while :; do sleep 0.05; done")));
         awaitLog("registered as web");
 
         run.signal("TERM");
         awaitLog("removed from discovery");
-        run.signal("HUP");
+        // Not HUP, which a shell cannot trap if the build runs under nohup.
+        run.signal("USR1");
         Await.until(() -> Files.exists(file("reloaded")));
         assertThat(peer("drain").getStatus()).isEqualTo(PeerStatus.PEER_STATUS_LEFT);
         assertThat(exit).isNotDone();
