@@ -34,13 +34,14 @@ class FlupkeIT {
 
     /**
      * flupke's QUIC sends its ClientHello before it notes that it has. An answer in between ends the handshake without a
-     * reason; only that is tried once more.
+     * reason, or, if it is a Retry, because there is no ClientHello to send again. Only these are tried once more.
      */
     private static <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body) throws Exception {
         try {
             return client().send(request, body);
         } catch (ConnectException e) {
-            if (!"Handshake error: ".equals(e.getMessage())) {
+            String reason = String.valueOf(e.getMessage());
+            if (!reason.equals("Handshake error: ") && !reason.contains("HandshakeMessage.getBytes()")) {
                 throw e;
             }
             return client().send(request, body);
