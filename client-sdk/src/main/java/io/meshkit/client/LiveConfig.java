@@ -1,23 +1,19 @@
 package io.meshkit.client;
 
-import java.util.function.Function;
-
-import io.meshkit.client.internal.threads.UserFuture;
-
-import java.util.concurrent.TimeUnit;
-
-import java.util.concurrent.CompletableFuture;
-
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.threads.Callbacks;
+import io.meshkit.client.internal.threads.UserFuture;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.WatchConfigRequest;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,16 +54,15 @@ public final class LiveConfig<T> implements AutoCloseable {
         CompletableFuture<LiveConfig<T>> started = new CompletableFuture<>();
         var unused = live.synced
                 .completeOnTimeout(false, client.settings().deadline().toNanos(), TimeUnit.NANOSECONDS)
-                .thenAccept(
-                        inTime -> {
-                            if (live.bound == null) {
-                                started.completeExceptionally(
-                                        live.problem().orElseGet(() -> inTime ? notFound(name) : timedOut(name)));
-                            }
-                            if (!started.complete(live)) {
-                                live.close();
-                            }
-                        });
+                .thenAccept(inTime -> {
+                    if (live.bound == null) {
+                        started.completeExceptionally(
+                                live.problem().orElseGet(() -> inTime ? notFound(name) : timedOut(name)));
+                    }
+                    if (!started.complete(live)) {
+                        live.close();
+                    }
+                });
         return UserFuture.of(started, Function.identity(), LiveConfig::close, client.callbacks());
     }
 

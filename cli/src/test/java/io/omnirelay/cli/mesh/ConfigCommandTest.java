@@ -1,13 +1,11 @@
 package io.omnirelay.cli.mesh;
 
-import io.omnirelay.cli.CommandFixture;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.meshkit.v1.PatchConfigRequest;
 import io.omnirelay.cli.Cli;
-import io.omnirelay.cli.DomainRegistry;
+import io.omnirelay.cli.CommandFixture;
 import io.omnirelay.cli.file.StructReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,11 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 class ConfigCommandTest extends CommandFixture {
     private static final String YAML = "\uFEFF# Grüße\r\nversion: 1.10\r\nport: 80\r\n---\r\nextra: yes";

@@ -1,19 +1,9 @@
 package io.omnirelay.cli.mesh;
 
-import io.omnirelay.cli.CommandFixture;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.omnirelay.cli.Cli;
-import io.omnirelay.cli.DomainRegistry;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import io.omnirelay.cli.CommandFixture;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 

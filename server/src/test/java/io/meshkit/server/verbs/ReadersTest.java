@@ -54,7 +54,8 @@ class ReadersTest {
         if (kind == null ? Set.of("ListPeers", "WatchPeers").contains(verb.name()) : kind.hasPeerRole()) {
             by.add("peer roles");
         }
-        if (kind == ConfigKind.CONFIG || Set.of("ListConfigHistory", "WatchConfig").contains(verb.name())) {
+        if (kind == ConfigKind.CONFIG
+                || Set.of("ListConfigHistory", "WatchConfig").contains(verb.name())) {
             by.add("config documents");
         }
         if (kind != null || lists && request.findFieldByName("label_selector") != null) {
