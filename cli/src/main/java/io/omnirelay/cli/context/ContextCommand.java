@@ -71,7 +71,7 @@ public final class ContextCommand {
                 .toList();
         if (global.format() != Format.TABLE) {
             String json = rows.stream().map(Row::json).collect(Collectors.joining(", ", "{\"contexts\": [", "]}"));
-            streams.out().print(global.format() == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(global.format(), json));
             return 0;
         }
         CONTEXTS.print(rows, streams.with(global.rows()));

@@ -136,7 +136,7 @@ public final class VersionCommand implements Callable<Integer> {
         } else {
             String json = "{\"client\": {\"version\": " + Json.quote(VERSION) + "}, \"servers\": ["
                     + servers.stream().map(Row::json).collect(Collectors.joining(", ")) + "]}";
-            streams.out().print(global.format() == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(global.format(), json));
         }
         streams.flush();
     }

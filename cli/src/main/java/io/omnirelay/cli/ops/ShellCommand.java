@@ -36,11 +36,16 @@ public final class ShellCommand {
                     ? failure(process.exitValue())
                     : Optional.of("did not finish within " + limit.toSeconds() + " s");
         } finally {
-            if (process.isAlive()) {
-                List<ProcessHandle> children = process.descendants().toList();
-                process.destroyForcibly();
-                children.forEach(ProcessHandle::destroyForcibly);
-            }
+            killIfRunning(process);
+        }
+    }
+
+    /** Kills the process and its descendants, unless it has exited. */
+    public static void killIfRunning(Process process) {
+        if (process.isAlive()) {
+            List<ProcessHandle> descendants = process.descendants().toList();
+            process.destroyForcibly();
+            descendants.forEach(ProcessHandle::destroyForcibly);
         }
     }
 

@@ -44,6 +44,11 @@ public final class Json {
                 .orElseThrow(() -> new IllegalArgumentException("not JSON: " + json)));
     }
 
+    /** The JSON text itself for the format JSON, and otherwise as YAML; ends with a line feed. */
+    public static String in(Format format, String json) {
+        return format == Format.JSON ? json + "\n" : yaml(json);
+    }
+
     /** A JSON string with its quotes. */
     public static String quote(String text) {
         return JsonText.quote(text);

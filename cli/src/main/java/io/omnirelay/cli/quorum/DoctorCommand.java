@@ -274,6 +274,6 @@ public final class DoctorCommand implements Callable<Integer> {
         boolean well = serves && findings.stream().noneMatch(Finding::isWarning);
         String json = "{\n  \"well\": " + well + ",\n  \"serves\": " + serves + ",\n  \"findings\": "
                 + Report.json(findings, 2) + "\n}";
-        streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+        streams.out().print(Json.in(format, json));
     }
 }

@@ -113,7 +113,7 @@ final class HashCommand implements Callable<Integer> {
                                     + Json.quote(hashed.hash().getContentHash()) + "}")
                     .collect(Collectors.joining(",\n"));
             String json = "{\n  \"diverged\": " + diverged + ",\n  \"nodes\": [\n" + nodes + "\n  ]\n}";
-            streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(format, json));
         }
         return diverged ? ErrorCode.CORRUPTION.exitCode() : 0;
     }

@@ -49,7 +49,7 @@ final class StatusView {
             table(view, streams);
         } else {
             String json = json(view, ready);
-            streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(format, json));
         }
     }
 
@@ -68,7 +68,7 @@ final class StatusView {
         regions.forEach((name, view) -> each.add(Json.quote(name) + ": " + json(view, view.ready())));
         String json = "{\n  \"ready\": " + regions.values().stream().allMatch(QuorumView::ready)
                 + ",\n  \"regions\": {\n" + each.toString().indent(4) + "  }\n}";
-        streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+        streams.out().print(Json.in(format, json));
     }
 
     private static void table(QuorumView view, Streams streams) {

@@ -92,7 +92,7 @@ public final class ServerCommand {
     private void show(List<ListSettingsReloadsResponse> nodes) {
         if (global.format() != Format.TABLE) {
             String json = nodes.stream().map(Json::of).collect(Collectors.joining(",\n", "{\"nodes\": [\n", "\n]}"));
-            streams.out().print(global.format() == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(global.format(), json));
             return;
         }
         RELOADS.print(

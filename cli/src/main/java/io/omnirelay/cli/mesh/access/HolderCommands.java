@@ -55,7 +55,7 @@ final class HolderCommands {
             } else {
                 String json = "{\n  \"principal\": " + Json.quote(principal) + ",\n  \"bindings\": " + array(bindings)
                         + ",\n  \"tokens\": " + array(tokens) + "\n}";
-                mesh.streams().out().print(mesh.global().format() == Format.JSON ? json + "\n" : Json.yaml(json));
+                mesh.streams().out().print(Json.in(mesh.global().format(), json));
             }
         }
         return 0;
@@ -124,7 +124,7 @@ final class HolderCommands {
             } else {
                 String json = "{\"allowed\": ["
                         + String.join(", ", allowed.stream().map(Json::quote).toList()) + "]}";
-                mesh.streams().out().print(mesh.global().format() == Format.JSON ? json + "\n" : Json.yaml(json));
+                mesh.streams().out().print(Json.in(mesh.global().format(), json));
             }
         }
         return 0;

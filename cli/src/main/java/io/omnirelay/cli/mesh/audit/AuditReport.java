@@ -17,7 +17,7 @@ final class AuditReport {
             table(verified, streams);
         } else {
             String json = json(verified);
-            streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(format, json));
         }
         for (Claim claim : verified.claims()) {
             if (claim.failure() != null) {

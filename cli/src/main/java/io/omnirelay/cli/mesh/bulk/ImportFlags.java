@@ -145,7 +145,7 @@ final class ImportFlags {
             streams.out().println(summary.text(id, dryRun));
         } else {
             String json = summary.json(id, dryRun, changes);
-            streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(format, json));
         }
     }
 }

@@ -9,7 +9,6 @@ import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.DeleteConfigRequest;
-import io.meshkit.v1.GetConfigRequest;
 import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetConfigVersionResponse;
 import io.meshkit.v1.ListConfigHistoryRequest;
@@ -98,11 +97,8 @@ public final class ConfigCommand {
             @Option(names = "--revision", paramLabel = "REVISION", description = "Show an earlier version.") @Nullable
                     Long revision) {
         try (Session session = mesh.session()) {
-            Message response = revision == null
-                    ? session.call(
-                            ConfigServiceGrpc.getGetConfigMethod(),
-                            GetConfigRequest.newBuilder().setName(name).build())
-                    : new Documents(mesh, session).version(name, revision);
+            Documents documents = new Documents(mesh, session);
+            Message response = revision == null ? documents.current(name) : documents.version(name, revision);
             ConfigDocument config = response instanceof GetConfigResponse current
                     ? current.getConfig()
                     : ((GetConfigVersionResponse) response).getConfig();

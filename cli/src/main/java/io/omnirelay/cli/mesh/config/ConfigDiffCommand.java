@@ -118,7 +118,7 @@ public final class ConfigDiffCommand implements Callable<Integer> {
                     Json.quote(old.label()),
                     Json.quote(next.label()),
                     Json.quote(diff));
-            streams.out().print(format == Format.JSON ? json + "\n" : Json.yaml(json));
+            streams.out().print(Json.in(format, json));
         }
         return diff.isEmpty() ? 0 : 1;
     }

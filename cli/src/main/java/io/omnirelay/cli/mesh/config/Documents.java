@@ -6,6 +6,7 @@ import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigMutationResponse;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.GetConfigRequest;
+import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetConfigVersionRequest;
 import io.meshkit.v1.GetConfigVersionResponse;
 import io.meshkit.v1.PutConfigRequest;
@@ -23,11 +24,14 @@ record Documents(MeshCommand mesh, Session session) {
     /** @param revision null for the current version */
     ConfigDocument read(String name, @Nullable Long revision) {
         return revision == null
-                ? session.call(
-                                ConfigServiceGrpc.getGetConfigMethod(),
-                                GetConfigRequest.newBuilder().setName(name).build())
-                        .getConfig()
+                ? current(name).getConfig()
                 : version(name, revision).getConfig();
+    }
+
+    GetConfigResponse current(String name) {
+        return session.call(
+                ConfigServiceGrpc.getGetConfigMethod(),
+                GetConfigRequest.newBuilder().setName(name).build());
     }
 
     GetConfigVersionResponse version(String name, long revision) {

@@ -2,6 +2,8 @@ package io.omnirelay.cli.ops.supervise;
 
 import io.meshkit.probes.Probe;
 import io.meshkit.probes.ProbeParams;
+import io.omnirelay.cli.ops.ShellCommand;
+import io.omnirelay.cli.quorum.process.Outcome;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -34,11 +36,7 @@ final class CommandCheck implements Probe {
             reader.join(OUTPUT_WITHIN);
             return Outcome.of(exitCode == 0, "exit code " + exitCode + output.get());
         } finally {
-            if (process.isAlive()) {
-                List<ProcessHandle> descendants = process.descendants().toList();
-                process.destroyForcibly();
-                descendants.forEach(ProcessHandle::destroyForcibly);
-            }
+            ShellCommand.killIfRunning(process);
         }
     }
 
