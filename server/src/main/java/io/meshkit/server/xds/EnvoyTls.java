@@ -21,7 +21,7 @@ final class EnvoyTls {
 
     static TransportSocket socket(ServiceTls tls, ServiceProtocol protocol, ClientSecrets secrets) {
         CommonTlsContext.Builder common = CommonTlsContext.newBuilder()
-                // As a client, Envoy does not offer TLS 1.3 unless it is told to.
+                // As a client, Envoy offers TLS 1.3 only if it is configured to.
                 .setTlsParams(
                         TlsParameters.newBuilder().setTlsMaximumProtocolVersion(TlsParameters.TlsProtocol.TLSv1_3))
                 .addAllAlpnProtocols(

@@ -44,7 +44,7 @@ static_resources:
       typed_config:
         "@type": type.googleapis.com/envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext
         common_tls_context:
-          # The registry speaks only TLS 1.3, which Envoy does not offer unless it is told to.
+          # The registry speaks only TLS 1.3, which Envoy offers only if it is configured to.
           tls_params: {tls_minimum_protocol_version: TLSv1_3, tls_maximum_protocol_version: TLSv1_3}
           alpn_protocols: [h2]
           tls_certificate_sds_secret_configs:
