@@ -161,15 +161,27 @@ public class AccessApi {
         return Answer.of(revokeTokenAsync(id, options));
     }
 
+    public TokenMutationResponse revokeToken(String id) {
+        return revokeToken(id, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<TokenMutationResponse> revokeTokenAsync(String id, MutationOptions options) {
         return client.callAsync(
                 AccessServiceGrpc.getRevokeTokenMethod(),
                 RevokeTokenRequest.newBuilder().setId(id).setOptions(options).build());
     }
 
+    public CompletableFuture<TokenMutationResponse> revokeTokenAsync(String id) {
+        return revokeTokenAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     /** Revokes all tokens of a batch under one revision; a batch without tokens is no error. */
     public RevokeTokenBatchResponse revokeTokens(String batchId, MutationOptions options) {
         return Answer.of(revokeTokensAsync(batchId, options));
+    }
+
+    public RevokeTokenBatchResponse revokeTokens(String batchId) {
+        return revokeTokens(batchId, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<RevokeTokenBatchResponse> revokeTokensAsync(String batchId, MutationOptions options) {
@@ -179,6 +191,10 @@ public class AccessApi {
                         .setBatchId(batchId)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<RevokeTokenBatchResponse> revokeTokensAsync(String batchId) {
+        return revokeTokensAsync(batchId, MutationOptions.getDefaultInstance());
     }
 
     /** Checks whether an RPC would be allowed, and by which bindings or why not. Changes nothing. */

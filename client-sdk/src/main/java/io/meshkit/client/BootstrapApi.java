@@ -84,6 +84,10 @@ public class BootstrapApi {
         return Answer.of(revokeTokenAsync(id, options));
     }
 
+    public JoinTokenMutationResponse revokeToken(String id) {
+        return revokeToken(id, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<JoinTokenMutationResponse> revokeTokenAsync(String id, MutationOptions options) {
         return client.callAsync(
                 BootstrapServiceGrpc.getRevokeJoinTokenMethod(),
@@ -91,6 +95,10 @@ public class BootstrapApi {
                         .setId(id)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<JoinTokenMutationResponse> revokeTokenAsync(String id) {
+        return revokeTokenAsync(id, MutationOptions.getDefaultInstance());
     }
 
     /**
@@ -101,6 +109,10 @@ public class BootstrapApi {
         return Answer.of(revokeTokensAsync(batchId, options));
     }
 
+    public RevokeJoinTokenBatchResponse revokeTokens(String batchId) {
+        return revokeTokens(batchId, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<RevokeJoinTokenBatchResponse> revokeTokensAsync(String batchId, MutationOptions options) {
         return client.callAsync(
                 BootstrapServiceGrpc.getRevokeJoinTokenBatchMethod(),
@@ -108,6 +120,10 @@ public class BootstrapApi {
                         .setBatchId(batchId)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<RevokeJoinTokenBatchResponse> revokeTokensAsync(String batchId) {
+        return revokeTokensAsync(batchId, MutationOptions.getDefaultInstance());
     }
 
     public WorkloadCertificate certificate(String serial) {
@@ -141,9 +157,17 @@ public class BootstrapApi {
         return Answer.of(revokeCertificateAsync(serial, options));
     }
 
+    public RevokeCertificatesResponse revokeCertificate(String serial) {
+        return revokeCertificate(serial, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<RevokeCertificatesResponse> revokeCertificateAsync(
             String serial, MutationOptions options) {
         return revoke(RevokeCertificatesRequest.newBuilder().setSerial(serial), options);
+    }
+
+    public CompletableFuture<RevokeCertificatesResponse> revokeCertificateAsync(String serial) {
+        return revokeCertificateAsync(serial, MutationOptions.getDefaultInstance());
     }
 
     /** Revokes all current certificates of the SPIFFE id. Certificates that it gets later are valid. */
@@ -151,9 +175,17 @@ public class BootstrapApi {
         return Answer.of(revokeCertificatesOfAsync(spiffeId, options));
     }
 
+    public RevokeCertificatesResponse revokeCertificatesOf(String spiffeId) {
+        return revokeCertificatesOf(spiffeId, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<RevokeCertificatesResponse> revokeCertificatesOfAsync(
             String spiffeId, MutationOptions options) {
         return revoke(RevokeCertificatesRequest.newBuilder().setSpiffeId(spiffeId), options);
+    }
+
+    public CompletableFuture<RevokeCertificatesResponse> revokeCertificatesOfAsync(String spiffeId) {
+        return revokeCertificatesOfAsync(spiffeId, MutationOptions.getDefaultInstance());
     }
 
     /** Revokes the join tokens of a batch and all certificates that were issued with them. */
@@ -161,9 +193,17 @@ public class BootstrapApi {
         return Answer.of(revokeCertificatesOfBatchAsync(batchId, options));
     }
 
+    public RevokeCertificatesResponse revokeCertificatesOfBatch(String batchId) {
+        return revokeCertificatesOfBatch(batchId, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<RevokeCertificatesResponse> revokeCertificatesOfBatchAsync(
             String batchId, MutationOptions options) {
         return revoke(RevokeCertificatesRequest.newBuilder().setBatchId(batchId), options);
+    }
+
+    public CompletableFuture<RevokeCertificatesResponse> revokeCertificatesOfBatchAsync(String batchId) {
+        return revokeCertificatesOfBatchAsync(batchId, MutationOptions.getDefaultInstance());
     }
 
     public IssuingPolicy policy(String name) {
@@ -197,6 +237,10 @@ public class BootstrapApi {
         return Answer.of(putPolicyAsync(policy, options));
     }
 
+    public IssuingPolicyMutationResponse putPolicy(IssuingPolicy policy) {
+        return putPolicy(policy, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<IssuingPolicyMutationResponse> putPolicyAsync(
             IssuingPolicy policy, MutationOptions options) {
         return client.callAsync(
@@ -207,8 +251,16 @@ public class BootstrapApi {
                         .build());
     }
 
+    public CompletableFuture<IssuingPolicyMutationResponse> putPolicyAsync(IssuingPolicy policy) {
+        return putPolicyAsync(policy, MutationOptions.getDefaultInstance());
+    }
+
     public IssuingPolicyMutationResponse deletePolicy(String name, MutationOptions options) {
         return Answer.of(deletePolicyAsync(name, options));
+    }
+
+    public IssuingPolicyMutationResponse deletePolicy(String name) {
+        return deletePolicy(name, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<IssuingPolicyMutationResponse> deletePolicyAsync(String name, MutationOptions options) {
@@ -218,6 +270,10 @@ public class BootstrapApi {
                         .setName(name)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<IssuingPolicyMutationResponse> deletePolicyAsync(String name) {
+        return deletePolicyAsync(name, MutationOptions.getDefaultInstance());
     }
 
     private CompletableFuture<RevokeCertificatesResponse> revoke(

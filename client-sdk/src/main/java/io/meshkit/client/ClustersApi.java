@@ -54,6 +54,10 @@ public class ClustersApi {
         return Answer.of(createAsync(cluster, options));
     }
 
+    public ClusterMutationResponse create(Cluster cluster) {
+        return create(cluster, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ClusterMutationResponse> createAsync(Cluster cluster, MutationOptions options) {
         return client.callAsync(
                 ClusterServiceGrpc.getCreateClusterMethod(),
@@ -61,6 +65,10 @@ public class ClustersApi {
                         .setCluster(cluster)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<ClusterMutationResponse> createAsync(Cluster cluster) {
+        return createAsync(cluster, MutationOptions.getDefaultInstance());
     }
 
     public ClusterMutationResponse update(UpdateClusterRequest request) {
@@ -91,9 +99,17 @@ public class ClustersApi {
         return Answer.of(deleteAsync(id, options));
     }
 
+    public ClusterMutationResponse delete(String id) {
+        return delete(id, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ClusterMutationResponse> deleteAsync(String id, MutationOptions options) {
         return client.callAsync(
                 ClusterServiceGrpc.getDeleteClusterMethod(),
                 DeleteClusterRequest.newBuilder().setId(id).setOptions(options).build());
+    }
+
+    public CompletableFuture<ClusterMutationResponse> deleteAsync(String id) {
+        return deleteAsync(id, MutationOptions.getDefaultInstance());
     }
 }

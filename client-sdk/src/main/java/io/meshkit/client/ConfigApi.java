@@ -101,8 +101,16 @@ public class ConfigApi {
         return Answer.of(putAsync(name, document, options));
     }
 
+    public ConfigMutationResponse put(String name, Struct document) {
+        return put(name, document, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ConfigMutationResponse> putAsync(String name, Struct document, MutationOptions options) {
         return putAsync(name, PutConfigRequest.newBuilder().setDocument(document), options);
+    }
+
+    public CompletableFuture<ConfigMutationResponse> putAsync(String name, Struct document) {
+        return putAsync(name, document, MutationOptions.getDefaultInstance());
     }
 
     /** Creates a text document, or replaces the content of an existing one. */
@@ -110,8 +118,16 @@ public class ConfigApi {
         return Answer.of(putAsync(name, text, options));
     }
 
+    public ConfigMutationResponse put(String name, ConfigText text) {
+        return put(name, text, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ConfigMutationResponse> putAsync(String name, ConfigText text, MutationOptions options) {
         return putAsync(name, PutConfigRequest.newBuilder().setText(text), options);
+    }
+
+    public CompletableFuture<ConfigMutationResponse> putAsync(String name, ConfigText text) {
+        return putAsync(name, text, MutationOptions.getDefaultInstance());
     }
 
     private CompletableFuture<ConfigMutationResponse> putAsync(
@@ -126,6 +142,10 @@ public class ConfigApi {
         return Answer.of(patchAsync(name, patch, options));
     }
 
+    public ConfigMutationResponse patch(String name, Struct patch) {
+        return patch(name, patch, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ConfigMutationResponse> patchAsync(String name, Struct patch, MutationOptions options) {
         return client.callAsync(
                 ConfigServiceGrpc.getPatchConfigMethod(),
@@ -136,8 +156,16 @@ public class ConfigApi {
                         .build());
     }
 
+    public CompletableFuture<ConfigMutationResponse> patchAsync(String name, Struct patch) {
+        return patchAsync(name, patch, MutationOptions.getDefaultInstance());
+    }
+
     public ConfigMutationResponse delete(String name, MutationOptions options) {
         return Answer.of(deleteAsync(name, options));
+    }
+
+    public ConfigMutationResponse delete(String name) {
+        return delete(name, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<ConfigMutationResponse> deleteAsync(String name, MutationOptions options) {
@@ -147,5 +175,9 @@ public class ConfigApi {
                         .setName(name)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<ConfigMutationResponse> deleteAsync(String name) {
+        return deleteAsync(name, MutationOptions.getDefaultInstance());
     }
 }

@@ -93,6 +93,11 @@ public final class LeaderLoop implements AutoCloseable {
             return handle.guarded(options);
         }
 
+        /** As {@link #guarded(MutationOptions)}, without other options. */
+        public MutationOptions guarded() {
+            return guarded(MutationOptions.getDefaultInstance());
+        }
+
         private void end() {
             synchronized (LeaderLoop.this) {
                 if (!over && working) {

@@ -113,6 +113,11 @@ public final class LeadershipHandle implements AutoCloseable {
                 .build();
     }
 
+    /** As {@link #guarded(MutationOptions)}, without other options. */
+    public MutationOptions guarded() {
+        return guarded(MutationOptions.getDefaultInstance());
+    }
+
     /** The lease behind it. */
     public LeaseHandle lease() {
         return lease;

@@ -17,8 +17,12 @@ import io.meshkit.client.internal.watches.WatchPublisher;
 import io.meshkit.client.internal.watches.Watches;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.WatchResponse;
 import io.omnirelay.transport.client.SharedTls;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -108,9 +112,7 @@ public class MeshKitClient implements AutoCloseable {
                 endpoint -> NodeChannel.open(endpoint, tls, transport, sessions, downgrades, calls);
         boolean opened = false;
         try {
-            for (Endpoint endpoint : endpoints) {
-                nodes.add(open.apply(endpoint));
-            }
+            DescriptorPreload.during(() -> endpoints.forEach(endpoint -> nodes.add(open.apply(endpoint))));
             opened = true;
         } catch (IllegalArgumentException e) {
             throw NodeChannel.unusable(e);
@@ -333,6 +335,20 @@ public class MeshKitClient implements AutoCloseable {
         return Optional.ofNullable(calls.regions().home().leader()).map(NodeChannel::node);
     }
 
+    /**
+     * Checks that calls succeed, with a small read of peers that a majority of the quorum must confirm.
+     *
+     * @return the transport of the response
+     * @throws RegistryException on any failure; FORBIDDEN means that the registry is there
+     */
+    public Negotiated ping(Duration deadline) {
+        ListPeersRequest one = ListPeersRequest.newBuilder()
+                .setPage(PageRequest.newBuilder().setSize(1))
+                .build();
+        return exchange(PeerServiceGrpc.getListPeersMethod(), one, CallSettings.DEFAULT.withDeadline(deadline))
+                .negotiated();
+    }
+
     /** Statistics on the transports that calls have used so far. */
     public TransportStats transportStats() {
         return new TransportStats(
@@ -405,6 +421,16 @@ public class MeshKitClient implements AutoCloseable {
 
     public LeadershipApi leadership(String scope) {
         return new LeadershipApi(this, scope);
+    }
+
+    /** A lock on the leadership scope of this name, with a lease of ten seconds. It is not acquired yet. */
+    public FencedLock lock(String name) {
+        return lock(name, Duration.ofSeconds(10));
+    }
+
+    /** @param ttl how long the lock stays held after its process has stopped renewing it, 1 s – 1 day */
+    public FencedLock lock(String name, Duration ttl) {
+        return new FencedLock(leadership(name), ttl);
     }
 
     SleepingClock clock() {

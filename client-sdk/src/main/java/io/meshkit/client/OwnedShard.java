@@ -32,4 +32,9 @@ public interface OwnedShard {
      * @throws RegistryException LEASE_EXPIRED if the shard is not owned any more
      */
     MutationOptions guarded(MutationOptions options);
+
+    /** As {@link #guarded(MutationOptions)}, without other options. */
+    default MutationOptions guarded() {
+        return guarded(MutationOptions.getDefaultInstance());
+    }
 }

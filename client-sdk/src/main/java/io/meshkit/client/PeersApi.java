@@ -62,6 +62,10 @@ public class PeersApi {
         return Answer.of(registerAsync(peer, options));
     }
 
+    public PeerMutationResponse register(Peer peer) {
+        return register(peer, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<PeerMutationResponse> registerAsync(Peer peer, MutationOptions options) {
         return client.callAsync(
                 PeerServiceGrpc.getRegisterPeerMethod(),
@@ -71,9 +75,17 @@ public class PeersApi {
                         .build());
     }
 
+    public CompletableFuture<PeerMutationResponse> registerAsync(Peer peer) {
+        return registerAsync(peer, MutationOptions.getDefaultInstance());
+    }
+
     /** Registers the peer with a lease of its own; keep it alive with {@link LeasesApi#keepAlive}. */
     public PeerMutationResponse register(Peer peer, Duration leaseTtl, MutationOptions options) {
         return Answer.of(registerAsync(peer, leaseTtl, options));
+    }
+
+    public PeerMutationResponse register(Peer peer, Duration leaseTtl) {
+        return register(peer, leaseTtl, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> registerAsync(
@@ -87,9 +99,17 @@ public class PeersApi {
                         .build());
     }
 
+    public CompletableFuture<PeerMutationResponse> registerAsync(Peer peer, Duration leaseTtl) {
+        return registerAsync(peer, leaseTtl, MutationOptions.getDefaultInstance());
+    }
+
     /** @param leaseId leave only if this is the peer's lease; 0: in any case */
     public PeerMutationResponse leave(String id, long leaseId, MutationOptions options) {
         return Answer.of(leaveAsync(id, leaseId, options));
+    }
+
+    public PeerMutationResponse leave(String id, long leaseId) {
+        return leave(id, leaseId, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> leaveAsync(String id, long leaseId, MutationOptions options) {
@@ -100,6 +120,10 @@ public class PeersApi {
                         .setLeaseId(leaseId)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<PeerMutationResponse> leaveAsync(String id, long leaseId) {
+        return leaveAsync(id, leaseId, MutationOptions.getDefaultInstance());
     }
 
     /** Gives up after the time. */
@@ -130,14 +154,26 @@ public class PeersApi {
         return Answer.of(cordonAsync(id, options));
     }
 
+    public PeerMutationResponse cordon(String id) {
+        return cordon(id, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<PeerMutationResponse> cordonAsync(String id, MutationOptions options) {
         return client.callAsync(
                 PeerServiceGrpc.getCordonPeerMethod(),
                 CordonPeerRequest.newBuilder().setId(id).setOptions(options).build());
     }
 
+    public CompletableFuture<PeerMutationResponse> cordonAsync(String id) {
+        return cordonAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     public PeerMutationResponse uncordon(String id, MutationOptions options) {
         return Answer.of(uncordonAsync(id, options));
+    }
+
+    public PeerMutationResponse uncordon(String id) {
+        return uncordon(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> uncordonAsync(String id, MutationOptions options) {
@@ -146,9 +182,17 @@ public class PeersApi {
                 UncordonPeerRequest.newBuilder().setId(id).setOptions(options).build());
     }
 
+    public CompletableFuture<PeerMutationResponse> uncordonAsync(String id) {
+        return uncordonAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     /** Begins a drain. */
     public PeerMutationResponse drain(String id, MutationOptions options) {
         return Answer.of(drainAsync(id, options));
+    }
+
+    public PeerMutationResponse drain(String id) {
+        return drain(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> drainAsync(String id, MutationOptions options) {
@@ -157,9 +201,17 @@ public class PeersApi {
                 DrainPeerRequest.newBuilder().setId(id).setOptions(options).build());
     }
 
+    public CompletableFuture<PeerMutationResponse> drainAsync(String id) {
+        return drainAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     /** Reports that a drain has finished. */
     public PeerMutationResponse drained(String id, MutationOptions options) {
         return Answer.of(drainedAsync(id, options));
+    }
+
+    public PeerMutationResponse drained(String id) {
+        return drained(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> drainedAsync(String id, MutationOptions options) {
@@ -172,8 +224,16 @@ public class PeersApi {
                         .build());
     }
 
+    public CompletableFuture<PeerMutationResponse> drainedAsync(String id) {
+        return drainedAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     public PeerMutationResponse resume(String id, MutationOptions options) {
         return Answer.of(resumeAsync(id, options));
+    }
+
+    public PeerMutationResponse resume(String id) {
+        return resume(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> resumeAsync(String id, MutationOptions options) {
@@ -182,9 +242,17 @@ public class PeersApi {
                 ResumePeerRequest.newBuilder().setId(id).setOptions(options).build());
     }
 
+    public CompletableFuture<PeerMutationResponse> resumeAsync(String id) {
+        return resumeAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     /** Takes the peer out of service until {@link #unquarantine}. */
     public PeerMutationResponse quarantine(String id, MutationOptions options) {
         return Answer.of(quarantineAsync(id, options));
+    }
+
+    public PeerMutationResponse quarantine(String id) {
+        return quarantine(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> quarantineAsync(String id, MutationOptions options) {
@@ -193,8 +261,16 @@ public class PeersApi {
                 QuarantinePeerRequest.newBuilder().setId(id).setOptions(options).build());
     }
 
+    public CompletableFuture<PeerMutationResponse> quarantineAsync(String id) {
+        return quarantineAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     public PeerMutationResponse unquarantine(String id, MutationOptions options) {
         return Answer.of(unquarantineAsync(id, options));
+    }
+
+    public PeerMutationResponse unquarantine(String id) {
+        return unquarantine(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> unquarantineAsync(String id, MutationOptions options) {
@@ -206,13 +282,25 @@ public class PeersApi {
                         .build());
     }
 
+    public CompletableFuture<PeerMutationResponse> unquarantineAsync(String id) {
+        return unquarantineAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     public PeerMutationResponse deregister(String id, MutationOptions options) {
         return Answer.of(deregisterAsync(id, options));
+    }
+
+    public PeerMutationResponse deregister(String id) {
+        return deregister(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<PeerMutationResponse> deregisterAsync(String id, MutationOptions options) {
         return client.callAsync(
                 PeerServiceGrpc.getDeregisterPeerMethod(),
                 DeregisterPeerRequest.newBuilder().setId(id).setOptions(options).build());
+    }
+
+    public CompletableFuture<PeerMutationResponse> deregisterAsync(String id) {
+        return deregisterAsync(id, MutationOptions.getDefaultInstance());
     }
 }

@@ -102,6 +102,10 @@ public class PoliciesApi {
         return Answer.of(approveAsync(id, options));
     }
 
+    public ApprovalMutationResponse approve(String id) {
+        return approve(id, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ApprovalMutationResponse> approveAsync(String id, MutationOptions options) {
         return client.callAsync(
                 PolicyServiceGrpc.getApproveMutationMethod(),
@@ -111,14 +115,26 @@ public class PoliciesApi {
                         .build());
     }
 
+    public CompletableFuture<ApprovalMutationResponse> approveAsync(String id) {
+        return approveAsync(id, MutationOptions.getDefaultInstance());
+    }
+
     /** Rejects a requested approval, whether the caller's own or another principal's. */
     public ApprovalMutationResponse reject(String id, MutationOptions options) {
         return Answer.of(rejectAsync(id, options));
+    }
+
+    public ApprovalMutationResponse reject(String id) {
+        return reject(id, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<ApprovalMutationResponse> rejectAsync(String id, MutationOptions options) {
         return client.callAsync(
                 PolicyServiceGrpc.getRejectMutationMethod(),
                 RejectMutationRequest.newBuilder().setId(id).setOptions(options).build());
+    }
+
+    public CompletableFuture<ApprovalMutationResponse> rejectAsync(String id) {
+        return rejectAsync(id, MutationOptions.getDefaultInstance());
     }
 }

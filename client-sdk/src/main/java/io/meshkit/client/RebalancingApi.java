@@ -85,6 +85,10 @@ public class RebalancingApi {
         return Answer.of(putPolicyAsync(policy, options));
     }
 
+    public RebalancePolicyMutationResponse putPolicy(RebalancePolicy policy) {
+        return putPolicy(policy, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<RebalancePolicyMutationResponse> putPolicyAsync(
             RebalancePolicy policy, MutationOptions options) {
         return client.callAsync(
@@ -95,9 +99,17 @@ public class RebalancingApi {
                         .build());
     }
 
+    public CompletableFuture<RebalancePolicyMutationResponse> putPolicyAsync(RebalancePolicy policy) {
+        return putPolicyAsync(policy, MutationOptions.getDefaultInstance());
+    }
+
     /** The namespace's shards then stay where they are. */
     public RebalancePolicyMutationResponse deletePolicy(String namespace, MutationOptions options) {
         return Answer.of(deletePolicyAsync(namespace, options));
+    }
+
+    public RebalancePolicyMutationResponse deletePolicy(String namespace) {
+        return deletePolicy(namespace, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<RebalancePolicyMutationResponse> deletePolicyAsync(
@@ -108,6 +120,10 @@ public class RebalancingApi {
                         .setNamespace(namespace)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<RebalancePolicyMutationResponse> deletePolicyAsync(String namespace) {
+        return deletePolicyAsync(namespace, MutationOptions.getDefaultInstance());
     }
 
     public RebalancePlan plan(String id) {
@@ -146,6 +162,10 @@ public class RebalancingApi {
         return Answer.of(approveAsync(planId, options));
     }
 
+    public RebalancePlanMutationResponse approve(String planId) {
+        return approve(planId, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<RebalancePlanMutationResponse> approveAsync(String planId, MutationOptions options) {
         return client.callAsync(
                 RebalanceServiceGrpc.getApproveRebalancePlanMethod(),
@@ -155,9 +175,17 @@ public class RebalancingApi {
                         .build());
     }
 
+    public CompletableFuture<RebalancePlanMutationResponse> approveAsync(String planId) {
+        return approveAsync(planId, MutationOptions.getDefaultInstance());
+    }
+
     /** Starts no further moves until the plan is resumed. */
     public RebalancePlanMutationResponse pause(String planId, MutationOptions options) {
         return Answer.of(pauseAsync(planId, options));
+    }
+
+    public RebalancePlanMutationResponse pause(String planId) {
+        return pause(planId, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<RebalancePlanMutationResponse> pauseAsync(String planId, MutationOptions options) {
@@ -169,8 +197,16 @@ public class RebalancingApi {
                         .build());
     }
 
+    public CompletableFuture<RebalancePlanMutationResponse> pauseAsync(String planId) {
+        return pauseAsync(planId, MutationOptions.getDefaultInstance());
+    }
+
     public RebalancePlanMutationResponse resume(String planId, MutationOptions options) {
         return Answer.of(resumeAsync(planId, options));
+    }
+
+    public RebalancePlanMutationResponse resume(String planId) {
+        return resume(planId, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<RebalancePlanMutationResponse> resumeAsync(String planId, MutationOptions options) {
@@ -182,9 +218,17 @@ public class RebalancingApi {
                         .build());
     }
 
+    public CompletableFuture<RebalancePlanMutationResponse> resumeAsync(String planId) {
+        return resumeAsync(planId, MutationOptions.getDefaultInstance());
+    }
+
     /** Cancels the plan: no further moves are started. */
     public RebalancePlanMutationResponse cancel(String planId, MutationOptions options) {
         return Answer.of(cancelAsync(planId, options));
+    }
+
+    public RebalancePlanMutationResponse cancel(String planId) {
+        return cancel(planId, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<RebalancePlanMutationResponse> cancelAsync(String planId, MutationOptions options) {
@@ -196,9 +240,17 @@ public class RebalancingApi {
                         .build());
     }
 
+    public CompletableFuture<RebalancePlanMutationResponse> cancelAsync(String planId) {
+        return cancelAsync(planId, MutationOptions.getDefaultInstance());
+    }
+
     /** Reverts the plan's moves with a new plan, which is returned. */
     public RebalancePlanMutationResponse rollback(String planId, MutationOptions options) {
         return Answer.of(rollbackAsync(planId, options));
+    }
+
+    public RebalancePlanMutationResponse rollback(String planId) {
+        return rollback(planId, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<RebalancePlanMutationResponse> rollbackAsync(String planId, MutationOptions options) {
@@ -208,5 +260,9 @@ public class RebalancingApi {
                         .setId(planId)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<RebalancePlanMutationResponse> rollbackAsync(String planId) {
+        return rollbackAsync(planId, MutationOptions.getDefaultInstance());
     }
 }

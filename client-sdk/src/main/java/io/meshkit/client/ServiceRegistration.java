@@ -7,6 +7,7 @@ import io.meshkit.client.internal.calls.Backoff;
 import io.meshkit.client.internal.calls.Failures;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerHealth;
 import io.meshkit.v1.PeerLease;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.RecordMeta;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,6 +32,7 @@ import org.slf4j.LoggerFactory;
 public final class ServiceRegistration implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistration.class);
     private static final Duration CLOSE_WITHIN = Duration.ofSeconds(1);
+    private static final Duration HEALTH_INTERVAL = Duration.ofSeconds(1);
 
     /** Somebody else changes the record between our looking at it and our writing: rarely twice in a row. */
     private static final int TRIES = 5;
@@ -38,6 +41,7 @@ public final class ServiceRegistration implements AutoCloseable {
     private final String peerId;
     private final Duration ttl;
     private final Listener listener;
+    private final @Nullable HealthReporter health;
     private final Executor steps;
     private Peer peer;
     private State state = State.REGISTERING;
@@ -82,8 +86,10 @@ public final class ServiceRegistration implements AutoCloseable {
         default void failed(RegistryException why, boolean last) {}
     }
 
-    private ServiceRegistration(MeshKitClient client, Peer peer, Duration ttl, Listener listener) {
+    private ServiceRegistration(
+            MeshKitClient client, Peer peer, Duration ttl, Listener listener, @Nullable HealthReporter health) {
         this.client = client;
+        this.health = health;
         this.peer = peer;
         this.peerId = peer.getId();
         this.ttl = ttl;
@@ -103,10 +109,57 @@ public final class ServiceRegistration implements AutoCloseable {
 
     /** As {@link #start(MeshKitClient, Peer, Duration)}, with a listener for its events. */
     public static ServiceRegistration start(MeshKitClient client, Peer peer, Duration ttl, Listener listener) {
-        ServiceRegistration registration = new ServiceRegistration(client, peer, ttl, listener);
-        client.registrations().started(registration);
-        registration.steps.execute(registration::register);
-        return registration;
+        return new ServiceRegistration(client, peer, ttl, listener, null).begin();
+    }
+
+    /**
+     * As {@link #start(MeshKitClient, Peer, Duration)}, and reports the peer's health. Callers avoid a peer with an error
+     * rate of 0.5 or more, or with full backpressure, as long as there is another.
+     *
+     * @param health is asked every second; an exception counts as an error rate of 1. A change that crosses those limits is
+     *     reported at once, and any other at most once per TTL
+     */
+    public static ServiceRegistration start(
+            MeshKitClient client, Peer peer, Duration ttl, Supplier<PeerHealth> health) {
+        return start(client, peer, ttl, health, new Listener() {});
+    }
+
+    /** As {@link #start(MeshKitClient, Peer, Duration, Supplier)}, with a listener for its events. */
+    public static ServiceRegistration start(
+            MeshKitClient client, Peer peer, Duration ttl, Supplier<PeerHealth> health, Listener listener) {
+        return new ServiceRegistration(client, peer, ttl, listener, new HealthReporter(client, health, ttl)).begin();
+    }
+
+    private ServiceRegistration begin() {
+        client.registrations().started(this);
+        steps.execute(this::register);
+        if (health != null) {
+            reportLater(health);
+        }
+        return this;
+    }
+
+    private void reportLater(HealthReporter reporter) {
+        var unused = client.later(() -> steps.execute(() -> report(reporter)), HEALTH_INTERVAL.toNanos());
+    }
+
+    private void report(HealthReporter reporter) {
+        LeaseHandle held;
+        synchronized (this) {
+            if (state == State.CLOSED || state == State.REPLACED) {
+                return;
+            }
+            held = state == State.REGISTERED ? lease : null;
+        }
+        try {
+            if (held != null) {
+                reporter.reportIfDue(peerId, held.id());
+            }
+        } catch (RegistryException | IllegalStateException e) {
+            LOG.debug("failed to report the health of peer {}; will retry", peerId, e);
+        } finally {
+            reportLater(reporter);
+        }
     }
 
     String peerId() {
@@ -165,15 +218,16 @@ public final class ServiceRegistration implements AutoCloseable {
             description = peer;
         }
         try {
+            Peer described = health == null ? description : health.describe(description);
             long sentNanos = System.nanoTime();
-            Peer record = put(description).getPeer();
+            Peer record = put(described).getPeer();
             long id = record.getLease().getId();
             LeaseHandle taken = client.leases()
                     .keepAlive(id, ttl, sentNanos, reason -> steps.execute(() -> lost(record.getLease(), reason)));
             if (become(State.REGISTERED, taken)) {
                 listener.registered(record);
             } else {
-                leave(taken);
+                leave(taken, CLOSE_WITHIN);
             }
         } catch (RegistryException e) {
             failed(e);
@@ -322,6 +376,14 @@ public final class ServiceRegistration implements AutoCloseable {
     /** Marks the peer as left, if that is quick; never fails. If the registry does not answer, the lease expires. */
     @Override
     public void close() {
+        close(CLOSE_WITHIN);
+    }
+
+    /**
+     * As {@link #close()}, but keeps trying for this long instead of one second. A process that serves calls until its
+     * callers know that it has left should allow for an election in the registry.
+     */
+    public void close(Duration timeout) {
         client.registrations().ended(this);
         LeaseHandle held;
         synchronized (this) {
@@ -329,14 +391,14 @@ public final class ServiceRegistration implements AutoCloseable {
             become(State.CLOSED, null);
         }
         if (held != null) {
-            leave(held);
+            leave(held, timeout);
         }
     }
 
-    private void leave(LeaseHandle held) {
+    private void leave(LeaseHandle held, Duration timeout) {
         held.close();
         try {
-            client.peers().leave(peer.getId(), held.id(), CLOSE_WITHIN);
+            client.peers().leave(peer.getId(), held.id(), timeout);
         } catch (RegistryException | IllegalStateException e) {
             LOG.debug("failed to mark peer {} as left; its lease will expire", peer.getId(), e);
         }

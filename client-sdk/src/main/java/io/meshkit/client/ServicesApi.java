@@ -59,6 +59,10 @@ public class ServicesApi {
         return Answer.of(putAsync(service, options));
     }
 
+    public ServiceMutationResponse put(Service service) {
+        return put(service, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ServiceMutationResponse> putAsync(Service service, MutationOptions options) {
         return client.callAsync(
                 DiscoveryServiceGrpc.getPutServiceMethod(),
@@ -68,8 +72,16 @@ public class ServicesApi {
                         .build());
     }
 
+    public CompletableFuture<ServiceMutationResponse> putAsync(Service service) {
+        return putAsync(service, MutationOptions.getDefaultInstance());
+    }
+
     public ServiceMutationResponse delete(String name, MutationOptions options) {
         return Answer.of(deleteAsync(name, options));
+    }
+
+    public ServiceMutationResponse delete(String name) {
+        return delete(name, MutationOptions.getDefaultInstance());
     }
 
     public CompletableFuture<ServiceMutationResponse> deleteAsync(String name, MutationOptions options) {
@@ -79,6 +91,10 @@ public class ServicesApi {
                         .setName(name)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<ServiceMutationResponse> deleteAsync(String name) {
+        return deleteAsync(name, MutationOptions.getDefaultInstance());
     }
 
     /**

@@ -69,6 +69,10 @@ public class ShardsApi {
         return Answer.of(upsertAsync(shard, options));
     }
 
+    public ShardMutationResponse upsert(Shard shard) {
+        return upsert(shard, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ShardMutationResponse> upsertAsync(Shard shard, MutationOptions options) {
         return client.callAsync(
                 ShardServiceGrpc.getUpsertShardMethod(),
@@ -76,6 +80,10 @@ public class ShardsApi {
                         .setShard(shard)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<ShardMutationResponse> upsertAsync(Shard shard) {
+        return upsertAsync(shard, MutationOptions.getDefaultInstance());
     }
 
     /**
@@ -90,8 +98,16 @@ public class ShardsApi {
         return Answer.of(createAsync(namespace, count, options));
     }
 
+    public List<Shard> create(String namespace, int count) {
+        return create(namespace, count, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<List<Shard>> createAsync(String namespace, int count, MutationOptions options) {
         return client.forUser(new ShardCreation(client, namespace, options).create(count));
+    }
+
+    public CompletableFuture<List<Shard>> createAsync(String namespace, int count) {
+        return createAsync(namespace, count, MutationOptions.getDefaultInstance());
     }
 
     public ShardMutationResponse assign(AssignShardRequest request) {
@@ -114,6 +130,10 @@ public class ShardsApi {
         return Answer.of(deleteAsync(namespace, shardId, options));
     }
 
+    public ShardMutationResponse delete(String namespace, String shardId) {
+        return delete(namespace, shardId, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<ShardMutationResponse> deleteAsync(
             String namespace, String shardId, MutationOptions options) {
         return client.callAsync(
@@ -123,5 +143,9 @@ public class ShardsApi {
                         .setShardId(shardId)
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<ShardMutationResponse> deleteAsync(String namespace, String shardId) {
+        return deleteAsync(namespace, shardId, MutationOptions.getDefaultInstance());
     }
 }

@@ -63,6 +63,10 @@ public class WorkersApi {
         return Answer.of(registerAsync(worker, leaseTtl, options));
     }
 
+    public WorkerMutationResponse register(Worker worker, Duration leaseTtl) {
+        return register(worker, leaseTtl, MutationOptions.getDefaultInstance());
+    }
+
     public CompletableFuture<WorkerMutationResponse> registerAsync(
             Worker worker, Duration leaseTtl, MutationOptions options) {
         return client.callAsync(
@@ -72,6 +76,10 @@ public class WorkersApi {
                         .setLeaseTtl(Durations.fromMillis(leaseTtl.toMillis()))
                         .setOptions(options)
                         .build());
+    }
+
+    public CompletableFuture<WorkerMutationResponse> registerAsync(Worker worker, Duration leaseTtl) {
+        return registerAsync(worker, leaseTtl, MutationOptions.getDefaultInstance());
     }
 
     /** Has the worker's shards moved to others. */

@@ -1,0 +1,236 @@
+package io.meshkit.client;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.PeerFitness;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerAdminState;
+import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.ResolveServiceRequest;
+import io.meshkit.v1.ResolveServiceResponse;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceEndpoint;
+import io.meshkit.v1.WatchPeersRequest;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One service of a {@link ServiceCache}. The registry resolves it, so that its rules exist in one place. A watch of its
+ * peers says when to resolve it again, and removes a peer without waiting for that. Thread-safe.
+ */
+final class CachedService {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceCache.class);
+    /** How long a result waits for a new watch, which supplies the labels. */
+    private static final long SYNC_WITHIN_MS = 2_000;
+
+    private record View(
+            ResolveServiceResponse resolved, @Nullable Informer<Peer> peers, long version) {}
+
+    private record Built(View view, ResolvedService service) {}
+
+    private final MeshKitClient client;
+    private final ResolveServiceRequest request;
+    private final CachedRead<ResolveServiceResponse> resolution;
+    private final AtomicBoolean used = new AtomicBoolean(true);
+    private volatile @Nullable Informer<Peer> peers;
+    private volatile @Nullable Built built;
+    private @Nullable WatchPeersRequest watched;
+    private boolean closed;
+
+    CachedService(MeshKitClient client, ResolveServiceRequest request) {
+        this.client = client;
+        this.request = request;
+        this.resolution = new CachedRead<>(client, "service " + request.getName(), this::resolve, resolved -> {});
+    }
+
+    CompletableFuture<ResolvedService> get() {
+        used.set(true);
+        return resolution.result().thenApply(this::current);
+    }
+
+    void refresh() {
+        resolution.refresh();
+    }
+
+    boolean exists() {
+        ResolveServiceResponse last = resolution.last();
+        return last != null && last.hasService();
+    }
+
+    /** Whether {@link #get} was called since the last call of this method. */
+    boolean takeUsed() {
+        return used.getAndSet(false);
+    }
+
+    boolean isWatched() {
+        Informer<Peer> informer = peers;
+        return informer != null && !informer.isStale();
+    }
+
+    private CompletableFuture<ResolveServiceResponse> resolve() {
+        return client.services()
+                .resolveAsync(request)
+                .thenCompose(resolved -> watch(resolved.getService()).thenApply(synced -> withSuspects(resolved)))
+                .exceptionallyCompose(this::absent);
+    }
+
+    private CompletableFuture<ResolveServiceResponse> absent(Throwable failure) {
+        if (!(CachedRead.unwrap(failure) instanceof RegistryException why)) {
+            return CompletableFuture.failedFuture(failure);
+        }
+        if (why.code() == ErrorCode.NOT_FOUND) {
+            var unused = watch(Service.getDefaultInstance());
+        } else if (why.code() != ErrorCode.FORBIDDEN && why.code() != ErrorCode.INVALID_REQUEST) {
+            return CompletableFuture.failedFuture(failure);
+        } else if (resolution.last() == null || exists()) {
+            LOG.warn("service {} cannot be resolved, and has no endpoints: {}", request.getName(), why.getMessage());
+        }
+        return CompletableFuture.completedFuture(ResolveServiceResponse.getDefaultInstance());
+    }
+
+    /** If the last peers fall silent, their connection to the registry is more likely broken than they are. */
+    private ResolveServiceResponse withSuspects(ResolveServiceResponse resolved) {
+        ResolveServiceResponse last = resolution.last();
+        if (last == null || !serving(resolved).isEmpty()) {
+            return resolved;
+        }
+        Set<String> suspects = resolved.getEndpointsList().stream()
+                .filter(endpoint -> endpoint.getLeftOut().equals("suspect"))
+                .map(ServiceEndpoint::getPeerId)
+                .collect(Collectors.toSet());
+        return resolved.toBuilder()
+                .addAllEndpoints(serving(last).stream()
+                        .filter(endpoint -> suspects.contains(endpoint.getPeerId()))
+                        .toList())
+                .build();
+    }
+
+    private static List<ServiceEndpoint> serving(ResolveServiceResponse resolved) {
+        return resolved.getEndpointsList().stream()
+                .filter(endpoint -> endpoint.getLeftOut().isEmpty())
+                .toList();
+    }
+
+    /** Watches the peers that the service selects. Completes when they are known, or after a short time. */
+    private synchronized CompletableFuture<Boolean> watch(Service service) {
+        // Watching a role needs fewer rights than watching a label selector.
+        WatchPeersRequest wanted =
+                service.getRole().isEmpty() && !service.getLabelSelector().isBlank()
+                        ? WatchPeersRequest.newBuilder()
+                                .setLabelSelector(service.getLabelSelector())
+                                .build()
+                        : WatchPeersRequest.newBuilder()
+                                .setRole(service.getRole().isEmpty() ? request.getName() : service.getRole())
+                                .build();
+        Informer<Peer> before = peers;
+        boolean mayRecover = before != null
+                && before.failure()
+                        .filter(why -> why.code() != ErrorCode.FORBIDDEN)
+                        .isPresent();
+        if (closed || (wanted.equals(watched) && !mayRecover)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (before != null) {
+            before.close();
+        }
+        Handler handler = new Handler();
+        watched = wanted;
+        peers = Informer.peers(client, wanted).handler(handler).start();
+        return client.forUser(handler.synced.completeOnTimeout(false, SYNC_WITHIN_MS, TimeUnit.MILLISECONDS));
+    }
+
+    private ResolvedService current(ResolveServiceResponse resolved) {
+        Informer<Peer> informer = peers;
+        View view = new View(resolved, informer, informer == null ? 0 : informer.version());
+        Built known = built;
+        if (known == null || !known.view().equals(view)) {
+            known = new Built(view, build(resolved, informer));
+            built = known;
+        }
+        return known.service();
+    }
+
+    private static ResolvedService build(ResolveServiceResponse resolved, @Nullable Informer<Peer> informer) {
+        List<ServiceEndpoint> endpoints = serving(resolved);
+        Map<String, Map<String, String>> labels = new HashMap<>();
+        if (informer != null && informer.hasSynced()) {
+            if (informer.revision() > resolved.getReadInfo().getRevision()) {
+                List<ServiceEndpoint> alive = active(endpoints, informer, PeerStatus.PEER_STATUS_ALIVE);
+                endpoints = alive.isEmpty() ? active(endpoints, informer, PeerStatus.PEER_STATUS_SUSPECT) : alive;
+            }
+            for (ServiceEndpoint endpoint : endpoints) {
+                informer.get(endpoint.getPeerId())
+                        .ifPresent(
+                                peer -> labels.put(peer.getId(), peer.getMeta().getLabelsMap()));
+            }
+        }
+        return new ResolvedService(resolved.getService(), endpoints, labels);
+    }
+
+    private static List<ServiceEndpoint> active(
+            List<ServiceEndpoint> endpoints, Informer<Peer> informer, PeerStatus status) {
+        return endpoints.stream()
+                .filter(endpoint -> informer.get(endpoint.getPeerId())
+                        .filter(peer -> peer.getStatus() == status
+                                && peer.getAdminState() == PeerAdminState.PEER_ADMIN_STATE_ACTIVE)
+                        .isPresent())
+                .toList();
+    }
+
+    synchronized void close() {
+        closed = true;
+        resolution.close();
+        if (peers != null) {
+            peers.close();
+        }
+    }
+
+    private final class Handler implements InformerHandler<Peer> {
+        final CompletableFuture<Boolean> synced = new CompletableFuture<>();
+
+        @Override
+        public void added(String name, Peer peer) {
+            refresh();
+        }
+
+        @Override
+        public void updated(String name, Peer before, Peer after) {
+            if (!relevant(before).equals(relevant(after))) {
+                refresh();
+            }
+        }
+
+        /** Without what changes often and does not affect the resolution. */
+        private static List<Object> relevant(Peer peer) {
+            return List.of(
+                    peer.toBuilder().clearMeta().clearLease().clearHealth().build(),
+                    peer.getMeta().getLabelsMap(),
+                    PeerFitness.isFit(peer));
+        }
+
+        @Override
+        public void deleted(String name, Peer before) {
+            refresh();
+        }
+
+        @Override
+        public void synced(long revision) {
+            refresh();
+            synced.complete(true);
+        }
+
+        @Override
+        public void closed(@Nullable RegistryException failure) {
+            synced.complete(false);
+        }
+    }
+}

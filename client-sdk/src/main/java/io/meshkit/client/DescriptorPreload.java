@@ -1,0 +1,38 @@
+package io.meshkit.client;
+
+import io.meshkit.client.internal.calls.MethodTraits;
+import io.meshkit.v1.PeerServiceGrpc;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Loads protobuf's descriptors on a second thread while the first client of a process loads Netty. Each takes a few tenths of
+ * a second in a new JVM, and the first call needs both.
+ */
+final class DescriptorPreload implements Runnable {
+    private static final AtomicBoolean STARTED = new AtomicBoolean();
+    private static final long WAIT_MS = 2_000;
+
+    private DescriptorPreload() {}
+
+    /** Runs the task, and then waits for the preload, so that the caller does not initialize the same classes concurrently. */
+    static void during(Runnable task) {
+        if (!STARTED.compareAndSet(false, true)) {
+            task.run();
+            return;
+        }
+        Thread preload = new Thread(new DescriptorPreload(), "meshkit-preload");
+        preload.setDaemon(true);
+        preload.start();
+        task.run();
+        try {
+            preload.join(WAIT_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void run() {
+        var unused = MethodTraits.of(PeerServiceGrpc.getListPeersMethod());
+    }
+}

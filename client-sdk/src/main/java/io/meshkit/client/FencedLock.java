@@ -1,0 +1,127 @@
+package io.meshkit.client;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.threads.Answer;
+import io.meshkit.v1.MutationOptions;
+import java.time.Duration;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A lock across processes, which is the leadership of a scope. Closing it releases the lock if it is held.
+ *
+ * <p>A process that is paused or cut off loses the lock when its lease expires. Send mutations with {@link #guarded}, and
+ * have your own stores reject a {@link #fencingToken} that is lower than one they have seen.
+ *
+ * <p>Each object is one contender, and is not reentrant: threads that compete for the lock need one each.
+ */
+public final class FencedLock implements AutoCloseable {
+    private final LeadershipApi scope;
+    private final Duration ttl;
+    private volatile @Nullable LeadershipHandle held;
+
+    FencedLock(LeadershipApi scope, Duration ttl) {
+        this.scope = scope;
+        this.ttl = ttl;
+    }
+
+    /**
+     * Acquires the lock. Contenders get it in the order of their arrival, and at most 64 can wait.
+     *
+     * @param timeout how long to wait for other holders. The calls to the registry have the client's deadline
+     * @return false if another contender still held the lock after the timeout
+     * @throws RegistryException if the registry refuses the request or does not answer
+     * @throws IllegalStateException if this object holds the lock already
+     */
+    public boolean tryLock(Duration timeout) throws InterruptedException {
+        if (isHeld()) {
+            throw new IllegalStateException("lock " + scope.scope() + " is already held, and is not reentrant");
+        }
+        close();
+        long start = System.nanoTime();
+        long timeoutNanos = Math.max(0, TimeUnit.NANOSECONDS.convert(timeout));
+        do {
+            LeadershipHandle handle = campaign();
+            try {
+                var unused = handle.elected().get(timeoutNanos - (System.nanoTime() - start), TimeUnit.NANOSECONDS);
+                if (handle.isLeader()) {
+                    held = handle;
+                    return true;
+                }
+            } catch (TimeoutException | ExecutionException e) {
+                // The time is over, or the lease of the place in the queue has expired.
+            } finally {
+                if (held == null) {
+                    handle.close();
+                }
+            }
+        } while (System.nanoTime() - start < timeoutNanos);
+        return false;
+    }
+
+    private LeadershipHandle campaign() throws InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        // A second campaign under the same id would take the lock from the first.
+        var campaign = scope.campaignAsync("lock-" + UUID.randomUUID(), ttl, reason -> {});
+        try {
+            return campaign.get();
+        } catch (InterruptedException e) {
+            // Cancelling the call would block the others until the lease expires.
+            var unused = campaign.thenAccept(LeadershipHandle::close);
+            throw e;
+        } catch (ExecutionException e) {
+            return Answer.of(campaign);
+        }
+    }
+
+    /** Whether the lock is certainly held at this moment. */
+    public boolean isHeld() {
+        LeadershipHandle handle = held;
+        return handle != null && handle.isLeader();
+    }
+
+    /**
+     * A number that is greater than that of every earlier holder.
+     *
+     * @throws RegistryException LEASE_EXPIRED if the lock is not held
+     */
+    public long fencingToken() {
+        return handle().fencingToken();
+    }
+
+    /**
+     * Options with which the registry refuses a mutation if somebody else has acquired the lock since.
+     *
+     * @throws RegistryException LEASE_EXPIRED if the lock is not held
+     */
+    public MutationOptions guarded() {
+        return handle().guarded();
+    }
+
+    private LeadershipHandle handle() {
+        LeadershipHandle handle = held;
+        if (handle == null) {
+            throw RegistryException.of(
+                    ErrorCode.LEASE_EXPIRED,
+                    "lock " + scope.scope() + " is not held",
+                    "Call tryLock, and check its result.");
+        }
+        return handle;
+    }
+
+    /** Releases the lock if it is held. Waits a second at most, and never fails. The lock can be acquired again. */
+    @Override
+    public void close() {
+        LeadershipHandle handle = held;
+        held = null;
+        if (handle != null) {
+            handle.close();
+        }
+    }
+}

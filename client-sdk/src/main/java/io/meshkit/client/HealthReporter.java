@@ -1,0 +1,99 @@
+package io.meshkit.client;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.PeerFitness;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerHealth;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the health of a {@link ServiceRegistration}. Each report is a write, so changed numbers are sent at most once per
+ * TTL, unless they decide whether the peer gets calls. Thread: the registration's steps.
+ */
+final class HealthReporter {
+    private static final Logger LOG = LoggerFactory.getLogger(ServiceRegistration.class);
+    private static final PeerHealth FAILING =
+            PeerHealth.newBuilder().setErrorRate(1).build();
+
+    private final MeshKitClient client;
+    private final Supplier<PeerHealth> supplier;
+    private final Duration ttl;
+    private PeerHealth reported = PeerHealth.getDefaultInstance();
+    private long reportedNanos;
+    private boolean failing;
+
+    HealthReporter(MeshKitClient client, Supplier<PeerHealth> supplier, Duration ttl) {
+        this.client = client;
+        this.supplier = supplier;
+        this.ttl = ttl;
+    }
+
+    /** The description with the current health, for a new registration. */
+    Peer describe(Peer description) {
+        reported = sample();
+        reportedNanos = System.nanoTime();
+        return stamped(description, reported);
+    }
+
+    /** @throws io.meshkit.api.RegistryException if a report was due and could not be sent */
+    void reportIfDue(String peerId, long leaseId) {
+        PeerHealth health = sample();
+        boolean due = System.nanoTime() - reportedNanos >= ttl.toNanos() && !health.equals(reported);
+        if (!due && isFit(health) == isFit(reported)) {
+            return;
+        }
+        Peer held = client.peers().get(peerId);
+        if (held.getLease().getId() != leaseId) {
+            return;
+        }
+        // A service's credential may register its peer but not update it. Without a TTL, the peer keeps its lease.
+        var unused = client.peers()
+                .register(
+                        stamped(held, health),
+                        MutationOptions.newBuilder()
+                                .setReason("health report")
+                                .setIfMatch("\"" + held.getMeta().getModRevision() + "\"")
+                                .build());
+        reported = health;
+        reportedNanos = System.nanoTime();
+    }
+
+    private static boolean isFit(PeerHealth health) {
+        return PeerFitness.isFit(Peer.newBuilder().setHealth(health).build());
+    }
+
+    private static Peer stamped(Peer peer, PeerHealth health) {
+        return peer.toBuilder()
+                .setHealth(health.toBuilder().setReportedAt(Timestamps.fromMillis(System.currentTimeMillis())))
+                .build();
+    }
+
+    /** Within the ranges that the registry accepts, so that a wrong number cannot prevent the registration. */
+    private PeerHealth sample() {
+        try {
+            PeerHealth health = supplier.get();
+            PeerHealth limited = PeerHealth.newBuilder()
+                    .setPending(Math.max(0, health.getPending()))
+                    .setLatencyP99Ms(limit(health.getLatencyP99Ms(), Double.MAX_VALUE))
+                    .setErrorRate(limit(health.getErrorRate(), 1))
+                    .setBackpressure(limit(health.getBackpressure(), 1))
+                    .build();
+            failing = false;
+            return limited;
+        } catch (RuntimeException e) {
+            if (!failing) {
+                LOG.warn("the health supplier threw an exception; the peer is reported as failing", e);
+            }
+            failing = true;
+            return FAILING;
+        }
+    }
+
+    private static double limit(double value, double max) {
+        return value > 0 ? Math.min(value, max) : 0;
+    }
+}

@@ -1,0 +1,79 @@
+package io.meshkit.client;
+
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceEndpoint;
+import io.meshkit.v1.ServiceSubset;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+
+/** The endpoints of a service at one moment; see {@link ServiceCache}. Immutable. */
+public final class ResolvedService {
+    private final Service service;
+    private final List<ServiceEndpoint> endpoints;
+    private final Map<String, Map<String, String>> labels;
+
+    ResolvedService(Service service, List<ServiceEndpoint> endpoints, Map<String, Map<String, String>> labels) {
+        this.service = service;
+        this.endpoints = endpoints;
+        this.labels = labels;
+    }
+
+    /** False if no service record and no role has the name, or if the client may not resolve it. */
+    public boolean exists() {
+        return !service.getName().isEmpty();
+    }
+
+    /** All endpoints that accept calls, by subset and then by priority. */
+    public List<ServiceEndpoint> endpoints() {
+        return endpoints;
+    }
+
+    /** The labels of the endpoint's peer; empty if the client may not watch that peer. */
+    public Map<String, String> labels(ServiceEndpoint endpoint) {
+        return labels.getOrDefault(endpoint.getPeerId(), Map.of());
+    }
+
+    /**
+     * The endpoints from which to choose for one call: those with the highest priority, in a subset that is drawn at random
+     * by its weight. Empty if no peer accepts the call.
+     */
+    public List<ServiceEndpoint> candidates() {
+        return candidates("", endpoint -> true);
+    }
+
+    /**
+     * As {@link #candidates()}, among some of the endpoints.
+     *
+     * @param subset is used regardless of its weight, if the service has a subset of that name
+     * @param usable false for an endpoint that is to be avoided, such as one that has just failed
+     */
+    public List<ServiceEndpoint> candidates(String subset, Predicate<ServiceEndpoint> usable) {
+        List<ServiceEndpoint> left = endpoints.stream().filter(usable).toList();
+        if (service.getSubsetsCount() > 0) {
+            boolean named = service.getSubsetsList().stream()
+                    .anyMatch(each -> each.getName().equals(subset));
+            String chosen = named ? subset : drawSubset(left);
+            left = left.stream().filter(each -> each.getSubset().equals(chosen)).toList();
+        }
+        int best = left.stream().mapToInt(ServiceEndpoint::getPriority).min().orElse(0);
+        return left.stream().filter(each -> each.getPriority() == best).toList();
+    }
+
+    /** The share of a subset without endpoints goes to the others. Empty if none with a weight has an endpoint. */
+    private String drawSubset(List<ServiceEndpoint> available) {
+        String drawn = "";
+        int total = 0;
+        for (ServiceSubset subset : service.getSubsetsList()) {
+            if (subset.getWeight() > 0
+                    && available.stream().anyMatch(each -> each.getSubset().equals(subset.getName()))) {
+                total += subset.getWeight();
+                if (ThreadLocalRandom.current().nextInt(total) < subset.getWeight()) {
+                    drawn = subset.getName();
+                }
+            }
+        }
+        return drawn;
+    }
+}

@@ -1,0 +1,236 @@
+package io.meshkit.client;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.threads.Answer;
+import io.meshkit.client.internal.threads.Callbacks;
+import io.meshkit.v1.CanIRequest;
+import io.meshkit.v1.ResolveServiceRequest;
+import io.meshkit.v1.ServiceStatus;
+import io.meshkit.v1.WatchEvent;
+import io.meshkit.v1.WatchOptions;
+import io.meshkit.v1.WatchRequest;
+import io.meshkit.v1.WatchResponse;
+import io.meshkit.v1.WatchStart;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A local cache of services and their endpoints, with the priorities and subsets that xDS clients get. Only the first lookup
+ * of a name waits for the registry. From then on, watches keep the service current, and its last endpoints stay in place
+ * while the registry is unreachable. Thread-safe.
+ *
+ * <p>A credential that is limited to some roles may not watch service records and clusters. Their changes then take up to
+ * ten seconds to arrive.
+ */
+public final class ServiceCache implements AutoCloseable {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(10);
+    private static final WatchRequest RECORDS = WatchRequest.newBuilder()
+            .addKinds("service")
+            .addKinds("cluster")
+            .setWatch(WatchOptions.newBuilder().setStart(WatchStart.WATCH_START_NOW))
+            .build();
+
+    private final MeshKitClient client;
+    private final ResolveServiceRequest place;
+    private final Duration pollInterval;
+    private final Map<String, CachedService> services = new ConcurrentHashMap<>();
+    private final CachedRead<List<String>> names;
+    private final List<Consumer<List<String>>> listeners = new CopyOnWriteArrayList<>();
+    private final AtomicBoolean started = new AtomicBoolean();
+    private final AtomicBoolean namesUsed = new AtomicBoolean();
+    /** The watch of service records and clusters is running, is being started, or is not allowed. */
+    private final AtomicBoolean recordsTried = new AtomicBoolean();
+
+    private volatile @Nullable Watch records;
+    private volatile boolean closed;
+
+    ServiceCache(MeshKitClient client, String region, String zone, Duration pollInterval) {
+        this.client = client;
+        this.place = ResolveServiceRequest.newBuilder()
+                .setRegion(region)
+                .setZone(zone)
+                .build();
+        this.pollInterval = pollInterval;
+        this.names = new CachedRead<>(client, "the names of the services", this::readNames, this::namesChanged);
+    }
+
+    /** An empty cache, which makes no call until its first lookup. */
+    public static ServiceCache of(MeshKitClient client) {
+        return of(client, "", "");
+    }
+
+    /** As {@link #of(MeshKitClient)}, for a caller at this place. A service with a locality prefers the peers near it. */
+    public static ServiceCache of(MeshKitClient client, String region, String zone) {
+        return new ServiceCache(client, region, zone, POLL_INTERVAL);
+    }
+
+    /**
+     * The service or role with this name. If there is none, the result has no endpoints.
+     *
+     * @throws RegistryException if the registry has not answered for this name yet
+     */
+    public ResolvedService get(String name) {
+        return Answer.of(getAsync(name));
+    }
+
+    /** As {@link #get}. The future is already complete, except during the first lookup of the name. */
+    public CompletableFuture<ResolvedService> getAsync(String name) {
+        start();
+        CachedService service = services.get(name);
+        if (service == null) {
+            service = services.computeIfAbsent(
+                    name,
+                    any -> new CachedService(
+                            client, place.toBuilder().setName(name).build()));
+            if (closed) {
+                service.close();
+            }
+            service.refresh();
+        }
+        return service.get();
+    }
+
+    /**
+     * The names of all services, in order, and at most ten seconds old. A client that may not list the services gets the
+     * names of those that it has looked up.
+     *
+     * @throws RegistryException if the registry has not answered yet
+     */
+    public List<String> names() {
+        return Answer.of(namesAsync());
+    }
+
+    public CompletableFuture<List<String>> namesAsync() {
+        start();
+        if (namesUsed.compareAndSet(false, true)) {
+            names.refresh();
+        }
+        return names.result().copy();
+    }
+
+    /** Adds a listener that is called with the first result of {@link #names}, and whenever it changes. */
+    public ServiceCache onNamesChanged(Consumer<List<String>> listener) {
+        listeners.add(listener);
+        return this;
+    }
+
+    private CompletableFuture<List<String>> readNames() {
+        return client.services()
+                .statusAsync("")
+                .thenApply(all -> all.stream().map(ServiceStatus::getName).toList())
+                .exceptionallyCompose(failure -> isForbidden(failure)
+                        ? CompletableFuture.completedFuture(namesInUse())
+                        : CompletableFuture.failedFuture(failure));
+    }
+
+    private void namesChanged(List<String> now) {
+        listeners.forEach(listener -> Callbacks.invoke("a listener of service names", () -> listener.accept(now)));
+    }
+
+    private static boolean isForbidden(Throwable failure) {
+        return CachedRead.unwrap(failure) instanceof RegistryException why && why.code() == ErrorCode.FORBIDDEN;
+    }
+
+    private List<String> namesInUse() {
+        return services.entrySet().stream()
+                .filter(service -> service.getValue().exists())
+                .map(Map.Entry::getKey)
+                .sorted()
+                .toList();
+    }
+
+    private void start() {
+        if (!started.get() && started.compareAndSet(false, true)) {
+            client.callbacks().execute(this::watchRecords);
+            pollLater();
+        }
+    }
+
+    private void pollLater() {
+        var unused = client.later(() -> client.callbacks().execute(this::poll), pollInterval.toNanos());
+    }
+
+    /** Reads what no watch covers, and forgets unknown names, of which callers can produce any number. */
+    private void poll() {
+        if (closed) {
+            return;
+        }
+        pollLater();
+        services.forEach((name, service) -> {
+            if (!service.takeUsed() && !service.exists()) {
+                services.remove(name);
+                service.close();
+            } else if (records == null || !service.isWatched()) {
+                service.refresh();
+            }
+        });
+        if (namesUsed.get()) {
+            names.refresh();
+        }
+        watchRecords();
+    }
+
+    private void watchRecords() {
+        if (!recordsTried.compareAndSet(false, true)) {
+            return;
+        }
+        // A refused watch would log a warning in every application that has a narrow credential.
+        var unused = client.access()
+                .canIAsync(CanIRequest.newBuilder().setVerb("Watch").build())
+                .whenComplete((answer, failure) -> {
+                    if (failure != null) {
+                        recordsTried.set(false);
+                    } else if (answer.getAllowed()) {
+                        openRecords();
+                    }
+                });
+    }
+
+    private synchronized void openRecords() {
+        if (!closed) {
+            records = client.watch(RECORDS, new RecordListener());
+        }
+    }
+
+    private final class RecordListener implements WatchListener {
+        @Override
+        public void onMessage(WatchResponse message) {
+            List<WatchEvent> events = message.getChange().getEventsList();
+            services.forEach((name, service) -> {
+                if (message.hasSynced()
+                        || events.stream()
+                                .anyMatch(event -> event.getKind().equals("cluster")
+                                        || event.getName().equals(name))) {
+                    service.refresh();
+                }
+            });
+        }
+
+        @Override
+        public void onClosed(@Nullable RegistryException failure) {
+            synchronized (ServiceCache.this) {
+                records = null;
+                recordsTried.set(failure == null || isForbidden(failure));
+            }
+        }
+    }
+
+    /** Stops the watches. The services that were looked up can still be read. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        names.close();
+        services.values().forEach(CachedService::close);
+        if (records != null) {
+            records.close();
+        }
+    }
+}

@@ -1,0 +1,58 @@
+package io.meshkit.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.FencedLock;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.testing.Await;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+@RegistryTest
+@Timeout(120)
+class FencedLockIT {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+
+    @Test
+    void tryLock_excludesOthersUntilTheLockIsClosed(MeshKitClient client) throws Exception {
+        try (FencedLock first = client.lock("billing");
+                FencedLock impatient = client.lock("billing");
+                FencedLock next = client.lock("billing")) {
+            assertThat(first.tryLock(Duration.ZERO)).isTrue();
+            long token = first.fencingToken();
+            assertThatThrownBy(() -> first.tryLock(Duration.ZERO)).hasMessageContaining("not reentrant");
+
+            assertThat(impatient.tryLock(Duration.ofMillis(50))).isFalse();
+            assertThatThrownBy(impatient::guarded).hasMessageContaining("is not held");
+
+            FutureTask<Boolean> waiting = new FutureTask<>(() -> next.tryLock(PATIENCE));
+            Thread.startVirtualThread(waiting);
+            first.close();
+            assertThat(waiting.get()).isTrue();
+            assertThat(next.fencingToken()).isGreaterThan(token);
+            assertThat(first.isHeld()).isFalse();
+        }
+    }
+
+    @Test
+    void guarded_isRefusedAfterTheLeaseHasExpired(TestRegistry registry, MeshKitClient client) throws Exception {
+        Peer peer = Peer.newBuilder().setId("orders-1").setRole("orders").build();
+        try (FencedLock paused = client.lock("billing", Duration.ofSeconds(3));
+                FencedLock next = client.lock("billing")) {
+            assertThat(paused.tryLock(PATIENCE)).isTrue();
+            MutationOptions stale = paused.guarded();
+            registry.advance(Duration.ofMinutes(1));
+            assertThat(next.tryLock(PATIENCE)).isTrue();
+
+            assertThatThrownBy(() -> client.peers().register(peer, stale)).isInstanceOf(RegistryException.class);
+            assertThat(client.peers().register(peer, next.guarded()).hasPeer()).isTrue();
+            Await.until("the first holder knows of its loss", () -> !paused.isHeld());
+        }
+    }
+}
