@@ -39,6 +39,7 @@
     <module>client-sdk/spring-boot-starter</module>
     <module>client-sdk/micrometer</module>
     <module>client-sdk/opentelemetry</module>
+    <module>client-sdk/shaded</module>
     <module>client-sdk/grpc-xds</module>
     <module>client-sdk/bom</module>
     <module>server/process</module>
@@ -154,6 +155,11 @@
     <!-- The starter runs in applications of both. -->
     <spring-boot-3.version>3.5.16</spring-boot-3.version>
     <spring-boot-4.version>4.0.10</spring-boot-4.version>
+    <!-- The release trains of Spring Cloud for those two, and the versions of Spring Cloud Commons in them. -->
+    <spring-cloud-3.version>2025.0.0</spring-cloud-3.version>
+    <spring-cloud-4.version>2025.1.5</spring-cloud-4.version>
+    <spring-cloud-commons-3.version>4.3.0</spring-cloud-commons-3.version>
+    <spring-cloud-commons-4.version>5.0.5</spring-cloud-commons-4.version>
     <subethasmtp.version>7.2.2</subethasmtp.version>
     <zero-allocation-hashing.version>2026.0</zero-allocation-hashing.version>
 
@@ -175,6 +181,7 @@
     <maven-jar-plugin.version>3.5.1</maven-jar-plugin.version>
     <maven-javadoc-plugin.version>3.12.0</maven-javadoc-plugin.version>
     <maven-resources-plugin.version>3.5.0</maven-resources-plugin.version>
+    <maven-shade-plugin.version>3.6.2</maven-shade-plugin.version>
     <maven-site-plugin.version>3.21.0</maven-site-plugin.version>
     <maven-source-plugin.version>3.4.0</maven-source-plugin.version>
     <maven-surefire-plugin.version>3.5.4</maven-surefire-plugin.version>

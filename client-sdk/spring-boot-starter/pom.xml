@@ -39,6 +39,26 @@
       <version>${spring-boot-3.version}</version>
       <scope>provided</scope>
     </dependency>
+    <!-- Only for applications that use Spring Cloud. It brings spring-cloud-commons and spring-cloud-context. -->
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-loadbalancer</artifactId>
+      <version>${spring-cloud-commons-3.version}</version>
+      <scope>provided</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>io.projectreactor.addons</groupId>
+          <artifactId>reactor-extra</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- For the headers of a load-balanced request. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-web</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>provided</scope>
+    </dependency>
     <!-- Where the health indicators are since Boot 4. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -53,12 +73,6 @@
       </exclusions>
     </dependency>
 
-    <dependency>
-      <groupId>org.springframework.boot</groupId>
-      <artifactId>spring-boot-starter-web</artifactId>
-      <version>${spring-boot-3.version}</version>
-      <scope>test</scope>
-    </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-test</artifactId>
@@ -122,6 +136,9 @@
               <classpathDependencyExcludes>
                 <classpathDependencyExclude>org.springframework.boot:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.springframework:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.cloud:*</classpathDependencyExclude>
+                <classpathDependencyExclude>org.springframework.security:*</classpathDependencyExclude>
+                <classpathDependencyExclude>io.projectreactor:*</classpathDependencyExclude>
                 <classpathDependencyExclude>org.apache.tomcat.embed:*</classpathDependencyExclude>
                 <classpathDependencyExclude>io.micrometer:*</classpathDependencyExclude>
                 <!-- Boot 4 brings its own of these, too. -->
@@ -147,6 +164,11 @@
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-test</artifactId>
                   <version>${spring-boot-4.version}</version>
+                </additionalClasspathDependency>
+                <additionalClasspathDependency>
+                  <groupId>org.springframework.cloud</groupId>
+                  <artifactId>spring-cloud-loadbalancer</artifactId>
+                  <version>${spring-cloud-commons-4.version}</version>
                 </additionalClasspathDependency>
               </additionalClasspathDependencies>
             </configuration>

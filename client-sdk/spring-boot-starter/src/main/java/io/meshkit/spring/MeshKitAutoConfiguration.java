@@ -1,6 +1,7 @@
 package io.meshkit.spring;
 
 import io.meshkit.client.MeshKitClient;
+import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -33,6 +34,7 @@ public class MeshKitAutoConfiguration {
                 client,
                 properties.registration(),
                 environment,
-                customizers.orderedStream().toList());
+                customizers.orderedStream().toList(),
+                Duration.ZERO);
     }
 }

@@ -67,7 +67,7 @@ public record MeshKitProperties(
      * @param id        Of this process alone. Default: role, host and port of the web server.
      * @param role      What others look for. Default: spring.application.name.
      * @param address   Where it answers, host or host:port. Default: this machine, and the port of the web server.
-     * @param transport What it speaks there.
+     * @param transport What it speaks there. With meshkit.discovery.enabled, the default is http, or https if the server uses TLS.
      * @param cluster   The cluster that it belongs to, which the registry must know.
      * @param region    Where it is, for callers who prefer what is near.
      * @param zone      Where it is within the region.

@@ -20,7 +20,9 @@ import org.springframework.util.StringUtils;
 
 /** How an application is described in the registry: by its properties, and where they say nothing by what is running. */
 final class PeerDescription {
-    private static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
+    /** Of peers and of config documents. */
+    static final Pattern ID = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,127}");
+
     private static final int ID_MAX = 128;
     private static final Pattern WITH_PORT = Pattern.compile("(\\[.+]|[^:]+):\\d+");
     private static final Duration TTL_MIN = Duration.ofSeconds(1);
@@ -100,9 +102,12 @@ final class PeerDescription {
                     "Set it to host:port.");
             return Optional.empty();
         }
-        String host = StringUtils.hasText(set) ? set : ownAddress();
+        return Optional.of(hostAndPort(StringUtils.hasText(set) ? set : ownAddress(), port));
+    }
+
+    static String hostAndPort(String host, int port) {
         boolean bare = host.contains(":") && !host.startsWith("[");
-        return Optional.of((bare ? "[" + host + "]" : host) + ":" + port);
+        return (bare ? "[" + host + "]" : host) + ":" + port;
     }
 
     /** Where the web server listens, if that is one address; else the first by which others reach this machine. */

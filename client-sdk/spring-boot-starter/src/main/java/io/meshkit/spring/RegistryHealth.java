@@ -2,14 +2,8 @@ package io.meshkit.spring;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.client.Reply;
 import io.meshkit.client.ServiceRegistration;
-import io.meshkit.v1.ListPeersRequest;
-import io.meshkit.v1.ListPeersResponse;
-import io.meshkit.v1.PageRequest;
-import io.meshkit.v1.PeerServiceGrpc;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -17,10 +11,6 @@ import java.util.Optional;
 
 /** Whether calls go through: asks the quorum for one record, in a read that a majority must answer. Thread-safe. */
 final class RegistryHealth {
-    private static final ListPeersRequest ONE = ListPeersRequest.newBuilder()
-            .setPage(PageRequest.newBuilder().setSize(1))
-            .build();
-
     private final MeshKitClient client;
     private final MeshKitRegistration registration;
     private final Duration deadline;
@@ -40,9 +30,7 @@ final class RegistryHealth {
         Map<String, Object> details = new LinkedHashMap<>();
         registration.current().map(ServiceRegistration::state).ifPresent(state -> details.put("registration", state));
         try {
-            Reply<ListPeersResponse> reply = client.exchange(
-                    PeerServiceGrpc.getListPeersMethod(), ONE, CallSettings.DEFAULT.withDeadline(deadline));
-            details.put("transport", reply.negotiated().transport().label());
+            details.put("transport", client.ping(deadline).transport().label());
         } catch (RegistryException e) {
             // The registry knows who asks, and that this is none of its business: it is there.
             if (e.code() != ErrorCode.FORBIDDEN) {

@@ -1,8 +1,9 @@
 /**
  * The client in an application of Spring Boot 3.5 or 4: a {@code MeshKitClient} made of properties, the application's own
- * registration, and their health. Called by Spring Boot.
+ * registration, their health, imported config documents, and Spring Cloud's discovery. Called by Spring Boot.
  *
- * <p>Invariant: what is moved between the two versions of Boot is named in one class for each, which the other never loads.
+ * <p>Invariants: what is moved between the two versions of Boot is named in one class for each, which the other never loads.
+ * Classes that name Spring Cloud are loaded only if it is there. No class names gRPC, which the shaded client relocates.
  */
 @NullMarked
 package io.meshkit.spring;

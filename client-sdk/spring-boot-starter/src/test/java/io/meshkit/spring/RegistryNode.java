@@ -4,6 +4,11 @@ import com.google.protobuf.Message;
 import io.grpc.stub.StreamObserver;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigServiceGrpc.ConfigServiceImplBase;
+import io.meshkit.v1.DiscoveryServiceGrpc.DiscoveryServiceImplBase;
+import io.meshkit.v1.GetConfigRequest;
+import io.meshkit.v1.GetConfigResponse;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.KeepAliveRequest;
@@ -20,6 +25,10 @@ import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc.PeerServiceImplBase;
 import io.meshkit.v1.ReadInfo;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.ResolveServiceRequest;
+import io.meshkit.v1.ResolveServiceResponse;
+import io.meshkit.v1.Service;
+import io.meshkit.v1.ServiceEndpoint;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
@@ -32,6 +41,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -43,6 +54,8 @@ final class RegistryNode implements AutoCloseable {
     final List<String> events = new CopyOnWriteArrayList<>();
 
     final List<Peer> registered = new CopyOnWriteArrayList<>();
+    final Map<String, ConfigDocument> documents = new ConcurrentHashMap<>();
+    final Map<String, List<ServiceEndpoint>> services = new ConcurrentHashMap<>();
     final Path ca;
     final Path context;
 
@@ -68,7 +81,11 @@ final class RegistryNode implements AutoCloseable {
                 .tls(TlsMaterial.fromFiles(certificate, key, null))
                 .executor(executor)
                 .http3(Http3Options.disabled())
-                .services(List.of(new Peers().bindService(), new Leases().bindService()))
+                .services(List.of(
+                        new Peers().bindService(),
+                        new Leases().bindService(),
+                        new Documents().bindService(),
+                        new Services().bindService()))
                 .start();
         context = Files.writeString(
                 directory.resolve("client.yaml"), """
@@ -144,6 +161,39 @@ final class RegistryNode implements AutoCloseable {
                         .setReadInfo(ReadInfo.newBuilder().setNode("node-1").setRole("leader"))
                         .build();
             });
+        }
+    }
+
+    private <T> T find(Map<String, T> records, String name) {
+        if (refusal != null) {
+            throw RegistryException.of(refusal, "refused", "");
+        }
+        if (!records.containsKey(name)) {
+            throw RegistryException.of(ErrorCode.NOT_FOUND, name + " does not exist", "");
+        }
+        return records.get(name);
+    }
+
+    private final class Documents extends ConfigServiceImplBase {
+        @Override
+        public void getConfig(GetConfigRequest request, StreamObserver<GetConfigResponse> observer) {
+            answer(
+                    observer,
+                    () -> GetConfigResponse.newBuilder()
+                            .setConfig(find(documents, request.getName()))
+                            .build());
+        }
+    }
+
+    private final class Services extends DiscoveryServiceImplBase {
+        @Override
+        public void resolveService(ResolveServiceRequest request, StreamObserver<ResolveServiceResponse> observer) {
+            answer(
+                    observer,
+                    () -> ResolveServiceResponse.newBuilder()
+                            .setService(Service.newBuilder().setName(request.getName()))
+                            .addAllEndpoints(find(services, request.getName()))
+                            .build());
         }
     }
 

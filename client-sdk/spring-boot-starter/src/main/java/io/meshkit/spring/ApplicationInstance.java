@@ -1,0 +1,73 @@
+package io.meshkit.spring;
+
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.ServiceEndpoint;
+import java.net.URI;
+import java.util.Map;
+import org.springframework.cloud.client.serviceregistry.Registration;
+
+/** The application's own instance. Its port, and the default id that contains it, are known once the web server listens. */
+final class ApplicationInstance implements Registration {
+    private static final PeerEndpoint NO_WEB_SERVER = PeerEndpoint.newBuilder()
+            .setTransport("http")
+            .setAddress("localhost:0")
+            .build();
+
+    private final MeshKitRegistration registration;
+
+    ApplicationInstance(MeshKitRegistration registration) {
+        this.registration = registration;
+    }
+
+    private PeerInstance now() {
+        Peer peer = registration.peer().orElseThrow();
+        PeerEndpoint endpoint = peer.getEndpointsCount() == 0 ? NO_WEB_SERVER : peer.getEndpoints(0);
+        return new PeerInstance(
+                peer.getRole(),
+                ServiceEndpoint.newBuilder()
+                        .setPeerId(peer.getId())
+                        .setAddress(endpoint.getAddress())
+                        .setTransport(endpoint.getTransport())
+                        .setRegion(peer.getRegion())
+                        .setZone(peer.getZone())
+                        .setClusterId(peer.getClusterId())
+                        .build(),
+                peer.getMeta().getLabelsMap());
+    }
+
+    @Override
+    public String getInstanceId() {
+        return now().getInstanceId();
+    }
+
+    @Override
+    public String getServiceId() {
+        return now().getServiceId();
+    }
+
+    @Override
+    public String getHost() {
+        return now().getHost();
+    }
+
+    @Override
+    public int getPort() {
+        return now().getPort();
+    }
+
+    @Override
+    public boolean isSecure() {
+        return now().isSecure();
+    }
+
+    @Override
+    public URI getUri() {
+        return now().getUri();
+    }
+
+    @Override
+    public Map<String, String> getMetadata() {
+        return now().getMetadata();
+    }
+}

@@ -1,0 +1,62 @@
+package io.meshkit.spring;
+
+import io.meshkit.v1.ConfigDocument;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The last good version of each imported document, or the fact that it did not exist, in a file that only its owner reads. */
+final class ConfigCache {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigCache.class);
+
+    private final Path directory;
+
+    ConfigCache(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Empty if there is no readable copy. */
+    Optional<ConfigDocument> read(String name) {
+        try (var in = Files.newInputStream(file(name))) {
+            // The length at the start exposes a truncated file.
+            return Optional.ofNullable(ConfigDocument.parseDelimitedFrom(in))
+                    .filter(document -> document.getName().equals(name));
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Replaces the copy atomically. A failure is only logged, because the running application does not need the copy. */
+    void write(ImportedDocument imported) {
+        if (!imported.isFromRegistry()) {
+            return;
+        }
+        ConfigDocument document = imported.document();
+        try {
+            Path next = Files.createTempFile(Files.createDirectories(directory), document.getName(), ".tmp");
+            try {
+                try (var out = Files.newOutputStream(next, StandardOpenOption.WRITE, StandardOpenOption.SYNC)) {
+                    document.writeDelimitedTo(out);
+                }
+                Files.move(next, file(document.getName()), StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                Files.deleteIfExists(next);
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "Failed to save config document {} in meshkit.config.cache-directory {}: {}",
+                    document.getName(),
+                    directory,
+                    e.toString());
+        }
+    }
+
+    private Path file(String name) {
+        return directory.resolve(name + ".binpb");
+    }
+}

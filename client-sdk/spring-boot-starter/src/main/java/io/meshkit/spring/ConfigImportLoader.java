@@ -1,0 +1,122 @@
+package io.meshkit.spring;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.ConfigDocument;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.commons.logging.Log;
+import org.springframework.boot.context.config.ConfigData;
+import org.springframework.boot.context.config.ConfigDataLoader;
+import org.springframework.boot.context.config.ConfigDataLoaderContext;
+import org.springframework.boot.logging.DeferredLogFactory;
+import org.springframework.core.env.PropertySource;
+
+/** Reads the documents of an import. No bean exists yet, so it uses a client of its own. */
+final class ConfigImportLoader implements ConfigDataLoader<ConfigImport> {
+    private final Log log;
+
+    ConfigImportLoader(DeferredLogFactory logs) {
+        this.log = logs.getLog(ConfigImportLoader.class);
+    }
+
+    @Override
+    public ConfigData load(ConfigDataLoaderContext context, ConfigImport resource) {
+        if (!resource.settings.enabled()) {
+            return ConfigData.EMPTY;
+        }
+        List<PropertySource<?>> sources = new ArrayList<>();
+        List<PropertySource<?>> forProfiles = new ArrayList<>();
+        for (ImportedDocument imported : documents(resource)) {
+            List<PropertySource<?>> own = new ArrayList<>(List.of(imported));
+            try {
+                own.addAll(imported.sections());
+            } catch (IllegalArgumentException e) {
+                throw new MeshKitSettingException(
+                        String.valueOf(e.getMessage()),
+                        "Store it as YAML, JSON or properties, or restore an earlier version with omnirelay mesh config rollback.",
+                        e);
+            }
+            sources.addAll(own);
+            if (resource.isForProfile(imported.document().getName())) {
+                forProfiles.addAll(own);
+            }
+        }
+        return new ConfigData(
+                sources,
+                source -> forProfiles.contains(source)
+                        ? ConfigData.Options.of(ConfigData.Option.PROFILE_SPECIFIC)
+                        : ConfigData.Options.NONE);
+    }
+
+    private List<ImportedDocument> documents(ConfigImport resource) {
+        try (MeshKitClient client = Clients.create(resource.client, Stream.of())) {
+            return resource.documents.stream()
+                    .map(name -> new ImportedDocument(read(client, resource, name), resource.isRequired(name), true))
+                    .toList();
+        } catch (RegistryException unreachable) {
+            return withoutRegistry(resource, unreachable);
+        }
+    }
+
+    /** @throws RegistryException only if the registry is unreachable */
+    private static ConfigDocument read(MeshKitClient client, ConfigImport resource, String name) {
+        try {
+            return client.config().get(name);
+        } catch (RegistryException e) {
+            if (e.code().retryable()) {
+                throw e;
+            }
+            if (e.code() == ErrorCode.NOT_FOUND && !resource.isRequired(name)) {
+                return ImportedDocument.absent(name);
+            }
+            String first = resource.documents.get(0);
+            String action = switch (e.code()) {
+                case NOT_FOUND -> "Create it with omnirelay mesh config put, or import optional:" + resource + ".";
+                case FORBIDDEN ->
+                    "Let the credential read the document and those of its profiles: omnirelay mesh access grant"
+                            + " with --config '" + first + "," + first + "-*'.";
+                default -> e.detail().getHint();
+            };
+            throw new MeshKitSettingException(
+                    "Config document " + name + " cannot be imported: "
+                            + e.detail().getMessage(),
+                    action,
+                    e);
+        }
+    }
+
+    private List<ImportedDocument> withoutRegistry(ConfigImport resource, RegistryException why) {
+        String problem = "The registry is unreachable, so " + resource + " cannot be imported: "
+                + why.detail().getMessage();
+        Path directory = resource.settings.cacheDirectory();
+        if (directory != null) {
+            List<ImportedDocument> cached = resource.documents.stream()
+                    .map(new ConfigCache(directory)::read)
+                    .flatMap(Optional::stream)
+                    .map(document -> new ImportedDocument(document, resource.isRequired(document.getName()), false))
+                    .filter(imported -> imported.exists() || !imported.isRequired())
+                    .toList();
+            // Without one of them, the application would run with a mix that it has never had.
+            if (cached.size() == resource.documents.size()) {
+                log.warn(problem + "; using the copy in " + directory);
+                return cached;
+            }
+        }
+        if (!resource.optional) {
+            throw new MeshKitSettingException(
+                    problem + (directory == null ? "" : ". There is no complete copy in " + directory),
+                    "Check the quorum with omnirelay quorum status. To start during later outages, set"
+                            + " meshkit.config.cache-directory, or import optional:" + resource + ".",
+                    why);
+        }
+        log.warn(problem + "; starting without it");
+        return resource.documents.stream()
+                .map(name -> new ImportedDocument(ImportedDocument.absent(name), false, false))
+                .toList();
+    }
+}

@@ -1,0 +1,51 @@
+package io.meshkit.spring;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.config.ConfigDataLocationResolver;
+import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+import org.springframework.boot.context.config.Profiles;
+import org.springframework.boot.context.properties.bind.Binder;
+
+/** Resolves {@code meshkit:NAME} once the profiles are known, because a profile may say where the registry is. */
+final class ConfigImportResolver implements ConfigDataLocationResolver<ConfigImport> {
+    static final String PREFIX = "meshkit:";
+
+    @Override
+    public boolean isResolvable(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        return location.hasPrefix(PREFIX);
+    }
+
+    @Override
+    public List<ConfigImport> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
+        return List.of();
+    }
+
+    @Override
+    public List<ConfigImport> resolveProfileSpecific(
+            ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
+        Binder binder = context.getBinder();
+        String given = location.getNonPrefixedValue(PREFIX);
+        String name = given.isEmpty()
+                ? binder.bind("spring.application.name", String.class).orElse("")
+                : given;
+        if (!PeerDescription.ID.matcher(name).matches()) {
+            throw new MeshKitSettingException(
+                    "spring.config.import: " + location + " does not name a config document.",
+                    "Write meshkit:NAME, with a name of 1–128 of A–Z a–z 0–9 . _ -, and separate several imports with commas."
+                            + " Without a name, spring.application.name is used.",
+                    null);
+        }
+        List<String> documents = new ArrayList<>(List.of(name));
+        profiles.getActive().stream()
+                .map(profile -> name + "-" + profile)
+                .filter(PeerDescription.ID.asMatchPredicate())
+                .forEach(documents::add);
+        return List.of(new ConfigImport(
+                documents,
+                location.isOptional(),
+                binder.bindOrCreate("meshkit", MeshKitProperties.class),
+                binder.bindOrCreate("meshkit.config", ConfigImportProperties.class)));
+    }
+}

@@ -1,0 +1,147 @@
+package io.meshkit.spring;
+
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.ServiceCache;
+import io.meshkit.spring.MeshKitRegistration.Hold;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.web.server.Ssl;
+import org.springframework.cloud.client.ConditionalOnBlockingDiscoveryEnabled;
+import org.springframework.cloud.client.ConditionalOnDiscoveryEnabled;
+import org.springframework.cloud.client.ConditionalOnReactiveDiscoveryEnabled;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import org.springframework.cloud.client.discovery.event.HeartbeatEvent;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.cloud.loadbalancer.annotation.LoadBalancerClientSpecification;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Fallback;
+import org.springframework.core.env.Environment;
+
+/**
+ * Spring Cloud's discovery, registration and load balancing. It is off by default, so that an application which uses Spring
+ * Cloud with another registry is not affected. The registration's beans are fallbacks, so that both registries can be used
+ * during a migration.
+ */
+@AutoConfiguration(
+        before = MeshKitAutoConfiguration.class,
+        beforeName = {
+            "org.springframework.cloud.client.CommonsClientAutoConfiguration",
+            "org.springframework.cloud.client.ReactiveCommonsClientAutoConfiguration",
+            "org.springframework.cloud.client.discovery.simple.SimpleDiscoveryClientAutoConfiguration",
+            "org.springframework.cloud.client.discovery.composite.reactive.ReactiveCompositeDiscoveryClientAutoConfiguration",
+            "org.springframework.cloud.client.serviceregistry.ServiceRegistryAutoConfiguration"
+        })
+@ConditionalOnClass(DiscoveryClient.class)
+@ConditionalOnDiscoveryEnabled
+@ConditionalOnProperty("meshkit.discovery.enabled")
+@EnableConfigurationProperties(DiscoveryProperties.class)
+class DiscoveryAutoConfiguration {
+
+    /** The registration's settings, with the defaults that suit a service which is called over HTTP. */
+    private static MeshKitProperties.Registration settings(Environment environment) {
+        Binder binder = Binder.get(environment);
+        MeshKitProperties.Registration set =
+                binder.bindOrCreate("meshkit.registration", MeshKitProperties.Registration.class);
+        boolean tls =
+                binder.bind("server.ssl", Ssl.class).map(ssl -> ssl.isEnabled()).orElse(false);
+        return new MeshKitProperties.Registration(
+                set.enabled(),
+                set.id(),
+                set.role(),
+                set.address(),
+                binder.bind("meshkit.registration.transport", MeshKitProperties.Transport.class)
+                        .orElse(tls ? MeshKitProperties.Transport.HTTPS : MeshKitProperties.Transport.HTTP),
+                set.cluster(),
+                set.region(),
+                set.zone().isEmpty() ? environment.getProperty("spring.cloud.loadbalancer.zone", "") : set.zone(),
+                set.labels(),
+                set.ttl());
+    }
+
+    @Bean
+    @ConditionalOnMissingBean
+    ServiceCache meshKitServiceCache(MeshKitClient client, ApplicationContext context) {
+        MeshKitProperties.Registration place = settings(context.getEnvironment());
+        ServiceCache services = ServiceCache.of(client, place.region(), place.zone());
+        // Spring Cloud Gateway then updates the routes that it derives from the services.
+        return services.onNamesChanged(names -> context.publishEvent(new HeartbeatEvent(services, names)));
+    }
+
+    @Bean
+    MeshKitRegistration meshKitRegistration(
+            MeshKitClient client,
+            DiscoveryProperties discovery,
+            Environment environment,
+            ObjectProvider<PeerCustomizer> customizers) {
+        MeshKitRegistration registration = new MeshKitRegistration(
+                client,
+                settings(environment),
+                environment,
+                customizers.orderedStream().toList(),
+                discovery.shutdownDelay());
+        registration.hold(Hold.NOT_READY, true);
+        registration.hold(
+                Hold.DEREGISTERED,
+                !environment.getProperty(
+                        "spring.cloud.service-registry.auto-registration.enabled", Boolean.class, true));
+        return registration;
+    }
+
+    @Bean
+    @Fallback
+    ReadinessListener meshKitReadinessListener(MeshKitRegistration registration, ApplicationContext context) {
+        return new ReadinessListener(registration, context);
+    }
+
+    @Bean
+    @Fallback
+    @ConditionalOnProperty(name = "meshkit.registration.enabled", matchIfMissing = true)
+    Registration meshKitInstance(MeshKitRegistration registration) {
+        return new ApplicationInstance(registration);
+    }
+
+    @Bean
+    @Fallback
+    ServiceRegistry<Registration> meshKitServiceRegistry(
+            MeshKitClient client, MeshKitRegistration registration, Environment environment) {
+        return new MeshKitServiceRegistry(
+                client, registration, settings(environment).ttl());
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnBlockingDiscoveryEnabled
+    static class Blocking {
+        @Bean
+        DiscoveryClient meshKitDiscoveryClient(ServiceCache services) {
+            return new MeshKitDiscoveryClient(services);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnReactiveDiscoveryEnabled
+    static class Reactive {
+        @Bean
+        ReactiveDiscoveryClient meshKitReactiveDiscoveryClient(ServiceCache services) {
+            return new MeshKitReactiveDiscoveryClient(services);
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(LoadBalancerClientSpecification.class)
+    static class LoadBalancer {
+        @Bean
+        LoadBalancerClientSpecification meshKitLoadBalancerSpecification() {
+            return new LoadBalancerClientSpecification(
+                    "default.meshkit", new Class<?>[] {LoadBalancerConfiguration.class});
+        }
+    }
+}

@@ -1,0 +1,127 @@
+package io.meshkit.spring;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ConfigValues;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigFormat;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import org.springframework.boot.env.OriginTrackedMapPropertySource;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.PropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+
+/**
+ * Marks the place of a config document among the property sources, even while the document does not exist, and says which
+ * version is in use. It has no properties: they are in the document's {@link #sections}, which come just before it.
+ */
+final class ImportedDocument extends MapPropertySource {
+    private final ConfigDocument document;
+    private final boolean required;
+    private final boolean fromRegistry;
+
+    /** @param fromRegistry false if the registry was unreachable */
+    ImportedDocument(ConfigDocument document, boolean required, boolean fromRegistry) {
+        super(ConfigImportResolver.PREFIX + document.getName(), Map.of());
+        this.document = document;
+        this.required = required;
+        this.fromRegistry = fromRegistry;
+    }
+
+    static ConfigDocument absent(String name) {
+        return ConfigDocument.newBuilder().setName(name).build();
+    }
+
+    static List<ImportedDocument> in(ConfigurableEnvironment environment) {
+        return environment.getPropertySources().stream()
+                .filter(ImportedDocument.class::isInstance)
+                .map(ImportedDocument.class::cast)
+                .toList();
+    }
+
+    ConfigDocument document() {
+        return document;
+    }
+
+    boolean exists() {
+        return document.hasText() || document.hasDocument();
+    }
+
+    boolean isRequired() {
+        return required;
+    }
+
+    boolean isFromRegistry() {
+        return fromRegistry;
+    }
+
+    boolean isSection(PropertySource<?> source) {
+        return source.getName().startsWith(getName() + "#");
+    }
+
+    /**
+     * The parts of a multi-document text, or else the whole document, as Spring Boot would read them from a file. Later ones
+     * take precedence.
+     *
+     * @throws IllegalArgumentException if the document is plain text or cannot be parsed
+     */
+    List<PropertySource<?>> sections() {
+        List<PropertySource<?>> sections = new ArrayList<>();
+        try {
+            for (PropertySource<?> parsed : exists() ? parse() : List.<PropertySource<?>>of()) {
+                sections.add(new OriginTrackedMapPropertySource(
+                        getName() + "#" + sections.size(), ((MapPropertySource) parsed).getSource(), true));
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalArgumentException(
+                    "Config document " + document.getName() + " cannot be read: "
+                            + (e instanceof RegistryException why ? why.detail().getMessage() : e.getMessage()),
+                    e);
+        }
+        return sections;
+    }
+
+    private List<PropertySource<?>> parse() throws IOException {
+        ConfigFormat format = document.getText().getFormat();
+        String text = document.getText().getContent().replaceFirst("^\uFEFF", "");
+        if (format == ConfigFormat.CONFIG_FORMAT_PROPERTIES) {
+            return load(new PropertiesPropertySourceLoader(), escaped(text));
+        }
+        // Compact JSON is YAML.
+        return load(
+                new YamlPropertySourceLoader(),
+                format == ConfigFormat.CONFIG_FORMAT_YAML
+                        ? text
+                        : ConfigValues.of(document).get("").orElse(""));
+    }
+
+    private List<PropertySource<?>> load(PropertySourceLoader loader, String text) throws IOException {
+        return loader.load(getName(), new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)) {
+            @Override
+            public String getDescription() {
+                return "config document " + document.getName();
+            }
+        });
+    }
+
+    /** Spring Boot reads properties as ISO 8859-1. */
+    private static String escaped(String text) {
+        StringBuilder ascii = new StringBuilder();
+        for (char c : text.toCharArray()) {
+            if (c < 0x80) {
+                ascii.append(c);
+            } else {
+                ascii.append("\\u").append(HexFormat.of().toHexDigits(c));
+            }
+        }
+        return ascii.toString();
+    }
+}

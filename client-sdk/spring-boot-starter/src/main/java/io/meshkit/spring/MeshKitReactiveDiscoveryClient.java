@@ -1,0 +1,32 @@
+package io.meshkit.spring;
+
+import io.meshkit.client.ServiceCache;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.ReactiveDiscoveryClient;
+import reactor.core.publisher.Flux;
+import reactor.core.publisher.Mono;
+
+/** As {@link MeshKitDiscoveryClient}, without blocking. */
+final class MeshKitReactiveDiscoveryClient implements ReactiveDiscoveryClient {
+    private final ServiceCache services;
+
+    MeshKitReactiveDiscoveryClient(ServiceCache services) {
+        this.services = services;
+    }
+
+    @Override
+    public String description() {
+        return "MeshKit Registry reactive discovery client";
+    }
+
+    @Override
+    public Flux<ServiceInstance> getInstances(String serviceId) {
+        return Mono.fromFuture(() -> services.getAsync(MeshKitDiscoveryClient.serviceName(serviceId)))
+                .flatMapIterable(service -> PeerInstance.of(serviceId, service, service.endpoints()));
+    }
+
+    @Override
+    public Flux<String> getServices() {
+        return Mono.fromFuture(services::namesAsync).flatMapIterable(names -> names);
+    }
+}

@@ -1,0 +1,125 @@
+package io.meshkit.spring;
+
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.ServiceRegistration;
+import io.meshkit.spring.MeshKitRegistration.Hold;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.RecordMeta;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.springframework.cloud.client.serviceregistry.Registration;
+import org.springframework.cloud.client.serviceregistry.ServiceRegistry;
+import org.springframework.util.StringUtils;
+
+/**
+ * Registers the application's own instance, and any other that the application describes. An instance that is out of service
+ * leaves the registry, because a service's credential may not cordon a peer. Thread-safe.
+ */
+final class MeshKitServiceRegistry implements ServiceRegistry<Registration> {
+    private final MeshKitClient client;
+    private final MeshKitRegistration application;
+    private final Duration ttl;
+    private final Map<String, MeshKitRegistration> others = new ConcurrentHashMap<>();
+
+    MeshKitServiceRegistry(MeshKitClient client, MeshKitRegistration application, Duration ttl) {
+        this.client = client;
+        this.application = application;
+        this.ttl = ttl;
+    }
+
+    /** Returns at once, and keeps the instance registered from then on. */
+    @Override
+    public void register(Registration instance) {
+        if (instance instanceof ApplicationInstance) {
+            application.hold(Hold.DEREGISTERED, false);
+            return;
+        }
+        Peer peer = peer(instance);
+        MeshKitRegistration next = new MeshKitRegistration(client, () -> peer, ttl, Duration.ZERO);
+        stop(others.put(peer.getId(), next));
+        next.start();
+    }
+
+    @Override
+    public void deregister(Registration instance) {
+        if (instance instanceof ApplicationInstance) {
+            application.hold(Hold.DEREGISTERED, true);
+        } else {
+            stop(others.remove(id(instance)));
+        }
+    }
+
+    @Override
+    public void setStatus(Registration instance, String status) {
+        boolean out = switch (status.toUpperCase(Locale.ROOT)) {
+            case "UP" -> false;
+            case "OUT_OF_SERVICE", "DOWN" -> true;
+            default ->
+                throw new IllegalArgumentException("unknown status " + status + "; use UP, OUT_OF_SERVICE or DOWN");
+        };
+        MeshKitRegistration registration = find(instance);
+        if (registration == null) {
+            throw new IllegalArgumentException("instance " + id(instance) + " is unknown; register it first");
+        }
+        registration.hold(Hold.OUT_OF_SERVICE, out);
+    }
+
+    /** UP while the instance is registered, OUT_OF_SERVICE if it was set so, and otherwise DOWN. */
+    @Override
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // As in the interface.
+    public <T> T getStatus(Registration instance) {
+        MeshKitRegistration registration = find(instance);
+        if (registration != null && registration.isHeld(Hold.OUT_OF_SERVICE)) {
+            return (T) "OUT_OF_SERVICE";
+        }
+        boolean registered = registration != null
+                && registration
+                        .current()
+                        .filter(current -> current.state() == ServiceRegistration.State.REGISTERED)
+                        .isPresent();
+        return (T) (registered ? "UP" : "DOWN");
+    }
+
+    @Override
+    public void close() {
+        others.keySet().forEach(id -> stop(others.remove(id)));
+    }
+
+    private @Nullable MeshKitRegistration find(Registration instance) {
+        return instance instanceof ApplicationInstance ? application : others.get(id(instance));
+    }
+
+    private static void stop(@Nullable MeshKitRegistration registration) {
+        if (registration != null) {
+            registration.stop();
+        }
+    }
+
+    private static String id(Registration instance) {
+        String id = instance.getInstanceId();
+        return (StringUtils.hasText(id)
+                        ? id
+                        : instance.getServiceId() + "-" + instance.getHost() + "-" + instance.getPort())
+                .replaceAll("[^A-Za-z0-9._-]", "-");
+    }
+
+    private static Peer peer(Registration instance) {
+        Map<String, String> labels = new HashMap<>(Objects.requireNonNullElse(instance.getMetadata(), Map.of()));
+        return Peer.newBuilder()
+                .setId(id(instance))
+                .setRole(MeshKitDiscoveryClient.serviceName(instance.getServiceId()))
+                .setRegion(Objects.requireNonNullElse(labels.remove("region"), ""))
+                .setZone(Objects.requireNonNullElse(labels.remove("zone"), ""))
+                .setMeta(RecordMeta.newBuilder().putAllLabels(labels))
+                .addEndpoints(PeerEndpoint.newBuilder()
+                        .setTransport(instance.isSecure() ? "https" : "http")
+                        .setAddress(PeerDescription.hostAndPort(instance.getHost(), instance.getPort())))
+                .build();
+    }
+}

@@ -1,0 +1,97 @@
+package io.meshkit.spring;
+
+import io.meshkit.client.ResolvedService;
+import io.meshkit.v1.ServiceEndpoint;
+import java.net.URI;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.cloud.client.ServiceInstance;
+
+/** An endpoint of a service, as Spring Cloud sees it. It is not a record, so that Jackson uses its getters. */
+final class PeerInstance implements ServiceInstance {
+    private final String serviceId;
+    private final ServiceEndpoint endpoint;
+    private final Map<String, String> labels;
+
+    PeerInstance(String serviceId, ServiceEndpoint endpoint, Map<String, String> labels) {
+        this.serviceId = serviceId;
+        this.endpoint = endpoint;
+        this.labels = labels;
+    }
+
+    static List<ServiceInstance> of(String serviceId, ResolvedService service, List<ServiceEndpoint> endpoints) {
+        return endpoints.stream()
+                .<ServiceInstance>map(endpoint -> new PeerInstance(serviceId, endpoint, service.labels(endpoint)))
+                .toList();
+    }
+
+    @Override
+    public String getInstanceId() {
+        return endpoint.getPeerId();
+    }
+
+    @Override
+    public String getServiceId() {
+        return serviceId;
+    }
+
+    /** An IPv6 address keeps its brackets, because Spring Cloud puts the host into URIs as it is. */
+    @Override
+    public String getHost() {
+        return endpoint.getAddress().substring(0, endpoint.getAddress().lastIndexOf(':'));
+    }
+
+    @Override
+    public int getPort() {
+        return Integer.parseInt(
+                endpoint.getAddress().substring(endpoint.getAddress().lastIndexOf(':') + 1));
+    }
+
+    @Override
+    public boolean isSecure() {
+        return endpoint.getTransport().equals("https");
+    }
+
+    @Override
+    public URI getUri() {
+        return URI.create((isSecure() ? "https://" : "http://") + endpoint.getAddress());
+    }
+
+    /** The peer's labels and its place in the service. Spring Cloud's own zone preference reads the key {@code zone}. */
+    @Override
+    public Map<String, String> getMetadata() {
+        Map<String, String> metadata = new LinkedHashMap<>(labels);
+        putUnlessEmpty(metadata, "zone", endpoint.getZone());
+        putUnlessEmpty(metadata, "region", endpoint.getRegion());
+        putUnlessEmpty(metadata, "meshkit.cluster", endpoint.getClusterId());
+        putUnlessEmpty(metadata, "meshkit.subset", endpoint.getSubset());
+        metadata.put("meshkit.transport", endpoint.getTransport());
+        metadata.put("meshkit.priority", Integer.toString(endpoint.getPriority()));
+        return metadata;
+    }
+
+    private static void putUnlessEmpty(Map<String, String> metadata, String key, String value) {
+        if (!value.isEmpty()) {
+            metadata.put(key, value);
+        }
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof PeerInstance that
+                && serviceId.equals(that.serviceId)
+                && getInstanceId().equals(that.getInstanceId())
+                && endpoint.getAddress().equals(that.endpoint.getAddress());
+    }
+
+    @Override
+    public int hashCode() {
+        return getInstanceId().hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return getInstanceId() + " at " + endpoint.getAddress();
+    }
+}

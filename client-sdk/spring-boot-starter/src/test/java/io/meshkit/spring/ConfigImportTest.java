@@ -1,0 +1,160 @@
+package io.meshkit.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.util.Structs;
+import com.google.protobuf.util.Values;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigFormat;
+import io.meshkit.v1.ConfigText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.cloud.autoconfigure.ConfigurationPropertiesRebinderAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** The watch that triggers a refresh needs a real registry, and is tested by .ci/spring-cloud. */
+@ResourceLock("the static state of SpringApplication")
+class ConfigImportTest {
+    private static final String IMPORT = "--spring.config.import=meshkit:orders";
+    private static final String IMPATIENT = "--meshkit.deadline=200ms";
+
+    @TempDir
+    Path directory;
+
+    private RegistryNode node;
+
+    @ConfigurationProperties("orders")
+    static class Settings {
+        private String name = "default";
+        private int retries;
+
+        public void setName(String name) {
+            this.name = name;
+        }
+
+        public void setRetries(int retries) {
+            this.retries = retries;
+        }
+
+        @Override
+        public String toString() {
+            return name + " " + retries;
+        }
+    }
+
+    @EnableConfigurationProperties(Settings.class)
+    @ImportAutoConfiguration({
+        ConfigImportAutoConfiguration.class,
+        ConfigurationPropertiesRebinderAutoConfiguration.class
+    })
+    static class Orders {}
+
+    @BeforeEach
+    void start() throws IOException {
+        node = new RegistryNode(directory);
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        node.close();
+    }
+
+    private ConfigurableApplicationContext run(String... arguments) {
+        SpringApplication application = new SpringApplication(Orders.class);
+        application.setWebApplicationType(WebApplicationType.NONE);
+        application.setDefaultProperties(
+                Map.of("meshkit.context", node.context.toString(), "meshkit.config.refresh", "false"));
+        return application.run(arguments);
+    }
+
+    private String settings(String... arguments) {
+        try (ConfigurableApplicationContext context = run(arguments)) {
+            return context.getBean(Settings.class).toString();
+        }
+    }
+
+    private static ConfigDocument text(String name, ConfigFormat format, String content) {
+        return ConfigDocument.newBuilder()
+                .setName(name)
+                .setText(ConfigText.newBuilder().setFormat(format).setContent(content))
+                .build();
+    }
+
+    private static ConfigDocument yaml(String content) {
+        return text("orders", ConfigFormat.CONFIG_FORMAT_YAML, content);
+    }
+
+    private static Set<String> refresh(ConfigurableApplicationContext context, ConfigDocument document) {
+        return new ConfigRefresher(context).apply(List.of(new ImportedDocument(document, true, true)));
+    }
+
+    @Test
+    void profileDocument_overridesTheNamedOne_inAnyFormat() {
+        node.documents.put(
+                "orders",
+                ConfigDocument.newBuilder()
+                        .setName("orders")
+                        .setDocument(Structs.of(
+                                "orders", Values.of(Structs.of("name", Values.of("base"), "retries", Values.of(3)))))
+                        .build());
+        node.documents.put(
+                "orders-prod", text("orders-prod", ConfigFormat.CONFIG_FORMAT_PROPERTIES, "orders.name=Zoë"));
+        assertThat(settings(IMPORT, "--spring.profiles.active=prod,absent")).isEqualTo("Zoë 3");
+    }
+
+    @Test
+    void missingDocument_failsTheStart_unlessItIsOptional() {
+        assertThatThrownBy(() -> run(IMPORT)).hasMessageContaining("Config document orders cannot be imported");
+        assertThat(settings("--spring.config.import=optional:meshkit:orders")).isEqualTo("default 0");
+    }
+
+    @Test
+    void localCopy_isUsedWhileTheRegistryIsUnreachable_butNotIfItRefuses() throws InterruptedException {
+        String cache = "--meshkit.config.cache-directory=" + directory.resolve("cache");
+        node.documents.put("orders", yaml("orders: {name: good, retries: 1}"));
+        assertThat(settings(IMPORT, cache)).isEqualTo("good 1");
+        node.documents.put("orders", yaml("orders: {name: bad, retries: many}"));
+        assertThatThrownBy(() -> run(IMPORT, cache)).hasStackTraceContaining("orders.retries");
+        node.refusal = ErrorCode.FORBIDDEN;
+        assertThatThrownBy(() -> run(IMPORT, cache)).hasMessageContaining("refused");
+
+        node.close();
+        assertThat(settings(IMPORT, IMPATIENT, cache)).isEqualTo("good 1");
+        assertThatThrownBy(() -> run(IMPORT, IMPATIENT)).hasMessageContaining("The registry is unreachable");
+    }
+
+    @Test
+    void refresh_appliesADocumentCompletelyOrNotAtAll() {
+        String inactive = "\n---\nspring.config.activate.on-profile: other\norders.name: other";
+        node.documents.put("orders", yaml("orders: {name: first, retries: 1}" + inactive));
+        try (ConfigurableApplicationContext context = run(IMPORT)) {
+            Settings settings = context.getBean(Settings.class);
+            assertThat(settings).hasToString("first 1");
+
+            assertThat(refresh(context, yaml("orders: {name: second, retries: 1}" + inactive)))
+                    .containsExactly("orders.name");
+            assertThat(settings).hasToString("second 1");
+
+            for (String broken : List.of("orders: {name: third, retries: many}", "orders: {name: [")) {
+                assertThatThrownBy(() -> refresh(context, yaml(broken))).hasMessageContaining("orders");
+                assertThat(settings).hasToString("second 1");
+                assertThat(context.getEnvironment().getProperty("orders.name")).isEqualTo("second");
+            }
+        }
+    }
+}
