@@ -48,3 +48,35 @@ start_quorum() {
     base=$(free_base_port)
     ./omnirelay quorum up --data "$work/quorum" --nodes "$1" --base-port "$base" >"$work/up.log" 2>&1
 }
+
+small_jvm=(-Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1)
+
+say() { printf '%s (%d s)\n' "$1" "$SECONDS"; }
+
+# eventually WHAT COMMAND…: waits until the command succeeds. On a timeout it calls the script's function show.
+eventually() {
+    local what=$1 end=$((SECONDS + 180))
+    shift
+    until "$@"; do
+        [ "$SECONDS" -lt "$end" ] || { echo "not ok - timed out waiting for: $what" && show && exit 1; }
+        sleep 0.2
+    done
+    say "ok - $what"
+}
+
+# copy_sample SAMPLE NAME: copies the sample's sources to $work/NAME.
+copy_sample() {
+    mkdir "$work/$2"
+    cp -r "samples/$1/pom.xml" "samples/$1/src" "$work/$2"
+}
+
+version_of() { sed -n "s|.*<$1.version>\(.*\)</.*|\1|p" pom.xml; }
+
+# copy_spring_sample MAJOR NAME: as copy_sample, with that version of Spring Boot and its release of Spring Cloud.
+copy_spring_sample() {
+    copy_sample spring-boot "$2"
+    sed -i -e "/<parent>/,/<\/parent>/s|<version>.*</version>|<version>$(version_of "spring-boot-$1")</version>|" \
+        -e "s|<spring-cloud.version>[^<]*|<spring-cloud.version>$(version_of "spring-cloud-$1")|" "$work/$2/pom.xml"
+}
+
+build() { mvn -B -ntp -q -f "$work/$1/pom.xml" package >"$work/$1.log" 2>&1; }

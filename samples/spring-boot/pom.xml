@@ -7,7 +7,7 @@
   <parent>
     <groupId>org.springframework.boot</groupId>
     <artifactId>spring-boot-starter-parent</artifactId>
-    <!-- A version of Spring Boot 4 also works, without other changes. -->
+    <!-- Spring Boot 4.0 also works, with Spring Cloud 2025.1. -->
     <version>3.5.16</version>
     <relativePath/>
   </parent>
@@ -16,11 +16,43 @@
   <artifactId>greeter-spring-boot</artifactId>
   <version>1</version>
 
+  <properties>
+    <spring-cloud.version>2025.0.0</spring-cloud.version>
+  </properties>
+
+  <dependencyManagement>
+    <dependencies>
+      <dependency>
+        <groupId>org.springframework.cloud</groupId>
+        <artifactId>spring-cloud-dependencies</artifactId>
+        <version>${spring-cloud.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.meshkit</groupId>
       <artifactId>meshkit-spring-boot-starter</artifactId>
       <version>0.1.0-SNAPSHOT</version>
+      <exclusions>
+        <exclusion>
+          <groupId>io.meshkit</groupId>
+          <artifactId>meshkit-client-sdk</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <!-- Replaces the excluded client, so that HTTP/3 works with any version of Netty. -->
+    <dependency>
+      <groupId>io.meshkit</groupId>
+      <artifactId>meshkit-client-sdk-shaded</artifactId>
+      <version>0.1.0-SNAPSHOT</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.cloud</groupId>
+      <artifactId>spring-cloud-starter-loadbalancer</artifactId>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>

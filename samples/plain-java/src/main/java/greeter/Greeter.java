@@ -47,7 +47,7 @@ public final class Greeter {
         Peer me = Peer.newBuilder()
                 .setId(greeter.id)
                 .setRole("greeter")
-                .addEndpoints(PeerEndpoint.newBuilder().setTransport("http2").setAddress("127.0.0.1:" + port))
+                .addEndpoints(PeerEndpoint.newBuilder().setTransport("http").setAddress("127.0.0.1:" + port))
                 .build();
         ServiceRegistration registration = ServiceRegistration.start(client, me, TTL);
 

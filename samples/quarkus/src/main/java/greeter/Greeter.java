@@ -54,7 +54,7 @@ public class Greeter {
                 .setId(id)
                 .setRole("greeter")
                 .addEndpoints(PeerEndpoint.newBuilder()
-                        .setTransport("http2")
+                        .setTransport("http")
                         .setAddress("127.0.0.1:" + server.options().getPort()))
                 .build();
         registration = ServiceRegistration.start(client, me, TTL);

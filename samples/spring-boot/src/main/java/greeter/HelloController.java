@@ -1,29 +1,40 @@
 package greeter;
 
-import io.meshkit.client.LeaderLoop;
-import io.meshkit.client.PeerPicker;
-import io.meshkit.v1.Peer;
 import java.util.stream.Collectors;
-import org.springframework.beans.factory.annotation.Value;
+import org.springframework.cloud.client.ServiceInstance;
+import org.springframework.cloud.client.discovery.DiscoveryClient;
+import org.springframework.cloud.client.serviceregistry.Registration;
 import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.RestController;
+import org.springframework.web.client.RestClient;
 
 @RestController
 class HelloController {
-    private final String id;
-    private final LeaderLoop leader;
-    private final PeerPicker greeters;
+    private final Registration self;
+    private final DiscoveryClient discovery;
+    private final GreetingProperties greeting;
+    private final RestClient http;
 
-    HelloController(@Value("${meshkit.registration.id}") String id, LeaderLoop leader, PeerPicker greeters) {
-        this.id = id;
-        this.leader = leader;
-        this.greeters = greeters;
+    HelloController(Registration self, DiscoveryClient discovery, GreetingProperties greeting, RestClient.Builder http) {
+        this.self = self;
+        this.discovery = discovery;
+        this.greeting = greeting;
+        this.http = http.build();
     }
 
-    /** For example: greeter-8081 leads and knows greeter-8081 greeter-8082. */
+    /** For example: greeter-8081 says hello and knows greeter-8081 greeter-8082. */
     @GetMapping("/")
     String hello() {
-        return id + (leader.isLeading() ? " leads" : " follows") + " and knows "
-                + greeters.candidates().stream().map(Peer::getId).collect(Collectors.joining(" "));
+        String known = discovery.getInstances("greeter").stream()
+                .map(ServiceInstance::getInstanceId)
+                .sorted()
+                .collect(Collectors.joining(" "));
+        return self.getInstanceId() + " says " + (greeting.getWord() + " ").repeat(greeting.getTimes()) + "and knows " + known;
+    }
+
+    /** Returns the answer of the instance that the load balancer chooses. */
+    @GetMapping("/call")
+    String call() {
+        return http.get().uri("http://greeter/").retrieve().body(String.class);
     }
 }
