@@ -2,6 +2,7 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeSpec;
@@ -10,8 +11,6 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParentCommand;
@@ -29,7 +28,6 @@ import picocli.CommandLine.ParentCommand;
 @SuppressWarnings("NullAway.Init") // The parent and the hosts are set by picocli.
 final class InitCommand implements Callable<Integer> {
     private static final int BASE_PORT_MAX = 65_535 - NodeSpec.PORTS_PER_NODE + 1;
-    private static final Pattern HOST = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?");
 
     @ParentCommand
     QuorumCommand quorum;
@@ -39,7 +37,7 @@ final class InitCommand implements Callable<Integer> {
             paramLabel = "HOST",
             required = true,
             split = ",",
-            description = "Name or IPv4 address of a node's host; 1, 3, 5 or 7 of them.")
+            description = "Name or IP address of a node's host; 1, 3, 5 or 7 of them.")
     List<String> hosts;
 
     @Option(
@@ -67,7 +65,7 @@ final class InitCommand implements Callable<Integer> {
                     "Name an empty or new directory with --data.");
         }
         QuorumFiles.checkUsable(layout);
-        QuorumFiles.create(layout, NodeSpec.onHosts(hosts, basePort), sharedHosts);
+        QuorumFiles.create(layout, NodeSpec.onHosts(Hosts.canonical(hosts), basePort), Hosts.canonical(sharedHosts));
         quorum.streams().out().println("Made a new quorum of " + hosts.size() + " in " + layout.directory());
         quorum.streams().out().println("The administrator's token is in " + layout.adminToken());
         return 0;
@@ -77,14 +75,10 @@ final class InitCommand implements Callable<Integer> {
         if (hosts.size() > 7 || hosts.size() % 2 == 0) {
             throw invalid("--host: " + hosts.size() + " hosts are not a valid quorum size", "Specify 1, 3, 5 or 7.");
         }
-        if (new HashSet<>(hosts).size() < hosts.size()) {
+        if (new HashSet<>(Hosts.canonical(hosts)).size() < hosts.size()) {
             throw invalid("--host: " + hosts + " names a host twice", "Each node needs a host of its own.");
         }
-        for (String host : Stream.concat(hosts.stream(), sharedHosts.stream()).toList()) {
-            if (!HOST.matcher(host).matches()) {
-                throw invalid("'" + host + "' is not a valid host", "Specify a name or an IPv4 address.");
-            }
-        }
+        sharedHosts.forEach(Hosts::canonical);
         if (basePort < 1 || basePort > BASE_PORT_MAX) {
             throw invalid("--base-port: " + basePort + " is out of range", "Specify 1 to " + BASE_PORT_MAX + ".");
         }

@@ -6,6 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
 import io.meshkit.client.Joiner;
+import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.mesh.certificates.JoinFlags;
 import io.omnirelay.cli.output.Format;
@@ -119,8 +120,9 @@ final class MemberJoinCommand implements Callable<Integer> {
     }
 
     private String host(JoinedIdentity identity) {
-        List<String> hosts = identity.answer().getCertificate().getMember().getHostsList();
-        String chosen = host == null ? hosts.get(0) : host;
+        List<String> hosts =
+                Hosts.canonical(identity.answer().getCertificate().getMember().getHostsList());
+        String chosen = host == null ? hosts.get(0) : Hosts.canonical(host);
         if (!hosts.contains(chosen) && !LOOPBACK.contains(chosen)) {
             throw invalid(
                     "--host: '" + chosen + "' is not in the certificate of " + node,

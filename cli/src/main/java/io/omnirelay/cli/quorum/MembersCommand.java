@@ -12,6 +12,7 @@ import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RemoveQuorumMemberRequest;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
+import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.output.Format;
@@ -66,7 +67,7 @@ final class MembersCommand {
         int basePort = 9440;
 
         String address(int offset) {
-            return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + (basePort + offset);
+            return (host.contains(":") ? "[" + Hosts.canonical(host) + "]" : host) + ":" + (basePort + offset);
         }
     }
 

@@ -8,6 +8,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
 import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.members.MemberPoll;
@@ -210,7 +211,7 @@ final class RecoverCommand implements Callable<Integer> {
         InitCommand.check(Objects.requireNonNullElse(hosts, List.of("localhost")), sharedHosts, port);
         List<NodeSpec> specs;
         if (hosts != null) {
-            specs = NodeSpec.onHosts(hosts, port);
+            specs = NodeSpec.onHosts(Hosts.canonical(hosts), port);
         } else if (nodes != null || former.isEmpty()) {
             int count = Objects.requireNonNullElse(nodes, UpCommand.NODES_DEFAULT);
             UpCommand.check(count, port);
@@ -294,8 +295,8 @@ final class RecoverCommand implements Callable<Integer> {
         RecoveredFiles files = new RecoveredFiles(layout, new Layout(work.resolve("new")), context, source.survivor());
         RecoveryTask.Builder task = source.task().toBuilder().setReason(reason).setDryRun(isPreview);
         task.getBeginBuilder()
-                .setCertificatesFrom(
-                        Timestamps.fromMillis(files.prepare(sharedHosts).toEpochMilli()))
+                .setCertificatesFrom(Timestamps.fromMillis(
+                        files.prepare(Hosts.canonical(sharedHosts)).toEpochMilli()))
                 .setLeaveReplication(leaveReplication)
                 .setSkipLeaseWait(skipLeaseWait);
         for (Endpoint member : context.endpoints()) {

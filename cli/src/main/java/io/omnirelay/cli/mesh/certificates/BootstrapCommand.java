@@ -16,6 +16,7 @@ import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.RevokeJoinTokenBatchRequest;
 import io.meshkit.v1.RevokeJoinTokenRequest;
 import io.meshkit.v1.WorkloadCertificate;
+import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.OptionValues;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
@@ -129,7 +130,7 @@ public final class BootstrapCommand {
                 throw OptionValues.missing("--host", "the member's host names and addresses with --host");
             }
             return IssueJoinTokenRequest.newBuilder()
-                    .setMember(MemberIdentity.newBuilder().setNode(node).addAllHosts(hosts))
+                    .setMember(MemberIdentity.newBuilder().setNode(node).addAllHosts(Hosts.canonical(hosts)))
                     .build();
         }
     }

@@ -1,0 +1,43 @@
+package io.omnirelay.cli.common;
+
+import com.google.common.net.InetAddresses;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The hosts of members, as options name them. */
+public final class Hosts {
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?");
+
+    private Hosts() {}
+
+    /**
+     * A name or an IPv4 address as it is. An IPv6 address, with or without brackets, in its shortest form (RFC 5952), so
+     * that two spellings of one address are equal.
+     *
+     * @throws RegistryException INVALID_REQUEST if it is none of these
+     */
+    public static String canonical(String host) {
+        if (NAME.matcher(host).matches()) {
+            return host;
+        }
+        String bare = host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
+        // A zone has a meaning only on one machine, and no certificate can name it.
+        if (!bare.contains("%") && InetAddresses.isInetAddress(bare)) {
+            InetAddress address = InetAddresses.forString(bare);
+            if (!address.isAnyLocalAddress()) {
+                return InetAddresses.toAddrString(address);
+            }
+        }
+        throw RegistryException.of(
+                ErrorCode.INVALID_REQUEST,
+                "'" + host + "' is not a valid host",
+                "Specify a name, an IPv4 address or an IPv6 address that others can call, without a port or a zone.");
+    }
+
+    public static List<String> canonical(List<String> hosts) {
+        return hosts.stream().map(Hosts::canonical).toList();
+    }
+}
