@@ -5,6 +5,7 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.server.clock.AdjustableClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.lifecycle.NativeDirectory;
 import io.meshkit.server.memory.MemoryFiles;
 import io.meshkit.server.memory.MemoryIdentity;
 import io.meshkit.server.memory.MemoryNode;
@@ -103,6 +104,7 @@ public final class MemoryServer {
         // Whatever else prints must not get between the answers.
         PrintStream answers = System.out;
         System.setOut(System.err);
+        NativeDirectory.choose(System.getenv());
         int status = 0;
         try {
             Path directory = Path.of(arguments[0]);

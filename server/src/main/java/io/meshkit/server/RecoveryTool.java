@@ -17,6 +17,7 @@ import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.ratis.OfflineReplica;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.lifecycle.NativeDirectory;
 import io.meshkit.server.observe.Logging;
 import io.meshkit.server.wiring.RegistryState;
 import io.meshkit.storage.StorageException;
@@ -60,6 +61,7 @@ public final class RecoveryTool {
     }
 
     public static void main(String[] arguments) throws IOException {
+        NativeDirectory.choose(System.getenv());
         Path scratch = Path.of(arguments[0]);
         Logging.start(new ServerConfig.Log("warn", scratch.resolve("log-of-recovery"), 1 << 20, 1));
         RecoveryTask task = RecoveryTask.parseFrom(Files.readAllBytes(scratch.resolve("task")));

@@ -9,6 +9,7 @@ import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.config.Effective;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.lifecycle.Hooks;
+import io.meshkit.server.lifecycle.NativeDirectory;
 import io.meshkit.server.lifecycle.ServerHook;
 import io.meshkit.server.lifecycle.StartSequence;
 import io.meshkit.server.observe.Logging;
@@ -71,6 +72,7 @@ public final class RegistryServer {
                 return PolicyValidation.run(options.sources(environment), options.json(), clock.instant(), out);
             }
             if (options.check()) {
+                NativeDirectory.choose(environment);
                 ConfigCheck.run(options.sources(environment), clock.instant(), out);
                 return 0;
             }
@@ -81,7 +83,11 @@ public final class RegistryServer {
                 out.print(effective.print());
                 return 0;
             }
+            NativeDirectory.choose(environment);
             return serve(options.sources(environment), clock, err);
+        } catch (UnsatisfiedLinkError e) {
+            err.println("The node cannot start: " + NativeDirectory.explain(e, environment));
+            return EXIT_FAILED;
         } catch (ConfigException e) {
             err.println("The configuration cannot be used:");
             e.problems().forEach(problem -> err.println("  " + problem));
