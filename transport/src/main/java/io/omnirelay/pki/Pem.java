@@ -3,6 +3,7 @@ package io.omnirelay.pki;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
+import java.security.InvalidKeyException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
@@ -10,14 +11,19 @@ import java.security.cert.CertificateEncodingException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Set;
 
-/** PEM (RFC 7468) for X.509 certificates and PKCS#8 keys. Thread-safe. */
+/**
+ * PEM (RFC 7468) for X.509 certificates and private keys. A text may hold both, in any order, and comments around them.
+ * Keys are read as PKCS#8, PKCS#1 or SEC1, and written as PKCS#8. Thread-safe.
+ */
 public final class Pem {
     private static final Base64.Encoder BASE64 = Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
+
+    private static final Set<String> CERTIFICATE_LABELS = Set.of("CERTIFICATE", "X509 CERTIFICATE", "PKCS7");
 
     private Pem() {}
 
@@ -41,8 +47,7 @@ public final class Pem {
      * @throws CertificateException if there is none
      */
     public static X509Certificate certificate(String pem) throws CertificateException {
-        return (X509Certificate) CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
+        return certificates(pem).get(0);
     }
 
     /**
@@ -53,11 +58,15 @@ public final class Pem {
     public static List<X509Certificate> certificates(String pem) throws CertificateException {
         List<X509Certificate> all = new ArrayList<>();
         try {
-            for (Certificate each : CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)))) {
-                all.add((X509Certificate) each);
+            CertificateFactory factory = CertificateFactory.getInstance("X.509");
+            for (PemBlock block : PemBlock.all(pem)) {
+                if (CERTIFICATE_LABELS.contains(block.label())) {
+                    for (Certificate each : factory.generateCertificates(new ByteArrayInputStream(block.der()))) {
+                        all.add((X509Certificate) each);
+                    }
+                }
             }
-        } catch (CertificateException e) {
+        } catch (CertificateException | IllegalArgumentException e) {
             throw new CertificateException("A certificate does not parse: " + e.getMessage(), e);
         }
         if (all.isEmpty()) {
@@ -67,24 +76,29 @@ public final class Pem {
     }
 
     /**
-     * An unencrypted PKCS#8 key.
+     * The first private key of the text, which must not be encrypted.
      *
-     * @param algorithm EC, RSA or another that the platform's KeyFactory knows
+     * @param algorithm EC, RSA, Ed25519 or another name of a KeyFactory
      * @throws GeneralSecurityException if the text holds no such key
      */
     public static PrivateKey privateKey(String pem, String algorithm) throws GeneralSecurityException {
-        int begin = pem.indexOf("-----BEGIN PRIVATE KEY-----");
-        int end = pem.indexOf("-----END PRIVATE KEY-----");
-        if (begin < 0 || end < begin) {
-            throw new GeneralSecurityException("no unencrypted PKCS#8 private key in the PEM text");
-        }
-        String body = pem.substring(begin + "-----BEGIN PRIVATE KEY-----".length(), end);
+        PrivateKey key = PrivateKeys.read(pem, "FILE");
         try {
-            byte[] der = Base64.getMimeDecoder().decode(body);
-            return KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(der));
-        } catch (IllegalArgumentException e) {
-            throw new GeneralSecurityException("the private key's PEM text is damaged", e);
+            return (PrivateKey) KeyFactory.getInstance(algorithm).translateKey(key);
+        } catch (InvalidKeyException e) {
+            throw new GeneralSecurityException(
+                    "The private key is of type " + key.getAlgorithm() + ", but " + algorithm + " is required", e);
         }
+    }
+
+    /**
+     * The first private key of the text, of any type.
+     *
+     * @param file the name of the text in the commands that an error suggests
+     * @throws GeneralSecurityException with the reason and the remedy, if the text holds no unencrypted key
+     */
+    public static PrivateKey anyPrivateKey(String pem, String file) throws GeneralSecurityException {
+        return PrivateKeys.read(pem, file);
     }
 
     private static String wrap(String label, byte[] der) {

@@ -1,6 +1,6 @@
 package io.omnirelay.transport;
 
-import io.omnirelay.transport.internal.TextFiles;
+import io.omnirelay.transport.internal.PemTexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * chain to. A client needs a trusted CA; its certificate and key are optional.
  *
  * @param certificateChainPem own certificate first, then intermediates; null for an anonymous client
- * @param privateKeyPem       unencrypted PKCS#8; null exactly when the chain is
+ * @param privateKeyPem       unencrypted PKCS#8, PKCS#1 or SEC1; null exactly when the chain is
  * @param trustedCaPem        one or more CA certificates; null: a server asks for no client certificate, a client
  *                            trusts the CAs of the platform
  */
@@ -32,7 +32,7 @@ public record TlsMaterial(
     }
 
     /**
-     * Reads PEM files.
+     * Reads PEM files. The certificate and the key may be in the same file.
      *
      * @throws IOException if one cannot be read
      */
@@ -42,7 +42,7 @@ public record TlsMaterial(
     }
 
     private static @Nullable String read(@Nullable Path file) throws IOException {
-        return file == null ? null : TextFiles.read(file);
+        return file == null ? null : PemTexts.read(file);
     }
 
     /** Names what is there; never the key. */

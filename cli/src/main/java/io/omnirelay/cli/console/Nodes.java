@@ -4,7 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.internal.PemTexts;
 import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.tls.OneKey;
 import io.omnirelay.transport.tls.PemMaterial;
@@ -112,12 +112,10 @@ final class Nodes implements AutoCloseable {
             Path key = context.key();
             TrustManager[] trusted = ca == null
                     ? null
-                    : new TrustManager[] {TrustedCas.of(List.of(PemMaterial.certificates(TextFiles.read(ca))))};
+                    : new TrustManager[] {TrustedCas.of(List.of(PemMaterial.certificates(PemTexts.read(ca))))};
             KeyManager[] own = certificate == null || key == null
                     ? null
-                    : new KeyManager[] {
-                        OneKey.of(new TlsMaterial(TextFiles.read(certificate), TextFiles.read(key), null))
-                    };
+                    : new KeyManager[] {OneKey.of(PemTexts.usable(certificate, key, null))};
             SSLContext tls = SSLContext.getInstance("TLSv1.3");
             tls.init(own, trusted, null);
             return tls;

@@ -16,6 +16,7 @@ public enum Check {
     CLOCK("Certificates, tokens and the times in the audit history depend on the members' clocks."),
     CLOCK_SYNC("A clock that is not synchronized drifts away from the others."),
     CERTIFICATE("Clients and members reject a certificate that has expired."),
+    TLS("Clients and members cannot connect to a node whose certificate fails the TLS handshake."),
     AUTHORITY("When a CA expires, every certificate that it has signed is rejected."),
     DISK_ROOM("A member whose disk is full accepts no changes."),
     DISK_FILES("Without free inodes, no file can be created, even if there is free space."),

@@ -62,7 +62,7 @@ final class NodeSettings {
             port("members[].raft-port", 9442, "Its listen.raft-port."),
             port("members[].node-port", 9443, "Its listen.node-port."),
             path("tls.client.certificate", null, "PEM certificate chain that the node presents to clients."),
-            path("tls.client.key", null, "The certificate's private key, as PKCS #8 PEM."),
+            path("tls.client.key", null, "The certificate's private key, as PEM."),
             path("tls.client.ca", null, "PEM of the CA that signs client certificates.")
                     .hazard("anyone with that CA's key can act as any principal"),
             choice(
@@ -88,7 +88,7 @@ final class NodeSettings {
                     "tls.client.named[].certificate",
                     null,
                     "PEM certificate chain for callers that request one of its DNS" + " names (SNI)."),
-            path("tls.client.named[].key", null, "The certificate's private key, as PKCS #8 PEM."),
+            path("tls.client.named[].key", null, "The certificate's private key, as PEM."),
             number(
                             "tls.reload-interval-ms",
                             "ms",
@@ -104,7 +104,7 @@ final class NodeSettings {
                     null,
                     "PEM certificate chain that the node presents to other members; it"
                             + " contains this node's SPIFFE id."),
-            path("tls.raft.key", null, "The certificate's private key, as PKCS #8 PEM."),
+            path("tls.raft.key", null, "The certificate's private key, as PEM."),
             path("tls.raft.ca", null, "PEM of the CA that signs member certificates only.")
                     .hazard("anyone with a certificate from this CA can write to the log, so never use the client CA"),
             path("access.file", null, "YAML file of the principals."));

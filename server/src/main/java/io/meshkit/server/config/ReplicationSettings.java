@@ -19,7 +19,7 @@ final class ReplicationSettings {
                     "PEM of the client certificate with which this node calls other regions; its SPIFFE id is the same"
                             + " on all nodes of a region. Read again for each connection. Empty: the node cannot"
                             + " replicate."),
-            Setting.path(KEY, "", "The certificate's unencrypted private key, as PKCS #8 PEM.")
+            Setting.path(KEY, "", "The certificate's unencrypted private key, as PEM.")
                     .hazard("anyone with this key can read the other regions, and make their primary step down"),
             Setting.path(CA, "", "PEM file of the CAs that verify the server certificates of the other regions."));
 

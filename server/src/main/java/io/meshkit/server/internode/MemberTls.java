@@ -17,6 +17,7 @@ import io.omnirelay.transport.tls.PemMaterial;
 import io.omnirelay.transport.tls.ReloadableManagers;
 import io.omnirelay.transport.tls.ReloadableSslContext;
 import io.omnirelay.transport.tls.TlsFiles;
+import io.omnirelay.transport.tls.TlsWatcher;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
@@ -37,7 +38,7 @@ import javax.net.ssl.SSLException;
  * connections. TLS sessions are never resumed, because then the other side's certificate would not be checked again.
  * Thread: any.
  */
-public final class MemberTls {
+public final class MemberTls implements TlsWatcher.Target {
     /** @param clients by node, created when the node is first called */
     private record Contexts(SslContext server, ServerTls material, Map<String, SslContext> clients) {}
 
@@ -66,6 +67,10 @@ public final class MemberTls {
         return new MemberTls(config, standing, files(config).read());
     }
 
+    static MemberTls of(ServerConfig config, MemberRevocationCheck standing, ServerTls tls) {
+        return new MemberTls(config, standing, tls);
+    }
+
     public static TlsFiles files(ServerConfig config) {
         return new TlsFiles(
                 config.raftTls().certificate(),
@@ -75,10 +80,16 @@ public final class MemberTls {
     }
 
     /** @throws IllegalArgumentException if the certificates are not valid; then nothing has changed */
+    @Override
     public void use(ServerTls tls) {
         Contexts next = contexts(tls);
         raft.replace(tls);
         current = next;
+    }
+
+    @Override
+    public List<String> problems(ServerTls tls) {
+        return new MemberHandshake(config).missingHost(tls);
     }
 
     /** For Ratis, which creates its TLS contexts only once. */

@@ -12,7 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code --check}: says what a start would complain about, and starts nothing. */
+/** {@code --check}: says what a start would complain about, tries TLS handshakes, and starts nothing. */
 public final class ConfigCheck {
     private ConfigCheck() {}
 
@@ -27,6 +27,9 @@ public final class ConfigCheck {
         FileChecks files = FileChecks.of(config, now);
         List<String> problems = new ArrayList<>(files.problems());
         List<String> notices = new ArrayList<>(files.notices());
+        HandshakeChecks handshakes = HandshakeChecks.of(config, now, problems);
+        problems.addAll(handshakes.problems());
+        notices.addAll(handshakes.notices());
         ports(config, problems, notices);
         if (!problems.isEmpty()) {
             throw new ConfigException(problems);

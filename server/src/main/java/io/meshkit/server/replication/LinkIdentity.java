@@ -11,8 +11,7 @@ import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.Region;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
-import io.omnirelay.transport.TlsMaterial;
-import io.omnirelay.transport.internal.TextFiles;
+import io.omnirelay.transport.internal.PemTexts;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.time.Duration;
@@ -36,10 +35,10 @@ public record LinkIdentity(ServerConfig.@Nullable Tls files, String principal) {
             return new LinkIdentity(null, "");
         }
         try {
-            TlsMaterial.fromFiles(files.certificate(), files.key(), files.ca());
+            PemTexts.ofServer(files.certificate(), files.key(), files.ca());
             return new LinkIdentity(
                     files,
-                    PeerIdentity.of(Pem.certificate(TextFiles.read(files.certificate())))
+                    PeerIdentity.of(Pem.certificate(PemTexts.read(files.certificate())))
                             .spiffeId()
                             .orElseThrow(() -> new CertificateException(
                                     files.certificate() + " names no SPIFFE id, or more than one")));

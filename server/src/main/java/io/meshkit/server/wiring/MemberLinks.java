@@ -31,7 +31,7 @@ public record MemberLinks(
         ServerConfig config = node.config();
         MemberRevocationCheck standing = new MemberRevocationCheck(config.spiffeId(""), node.disturbance());
         MemberTls tls = MemberTls.open(config, standing);
-        node.measure(node.certificates().watch("members", MemberTls.files(config), true, tls::use));
+        node.measure(node.certificates().watch("members", MemberTls.files(config), true, tls));
         MemberDirectory directory = new MemberDirectory(config);
         MemberChannels channels =
                 node.closing().add("channels to members", MemberChannels.open(directory, tls, node.executor()));

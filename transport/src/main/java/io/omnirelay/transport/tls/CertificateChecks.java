@@ -2,6 +2,7 @@ package io.omnirelay.transport.tls;
 
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.internal.KeyTypes;
 import java.security.GeneralSecurityException;
 import java.security.PrivateKey;
 import java.security.Signature;
@@ -12,7 +13,9 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What must hold before certificates are put to use. */
@@ -36,6 +39,10 @@ public final class CertificateChecks {
         for (int i = 0; i < tls.named().size(); i++) {
             chain("additional certificate " + (i + 1), tls.named().get(i), now, problems);
         }
+        // A server that already has such a key must be able to renew its certificate.
+        if (problems.isEmpty() && (before == null || keyTypes(before).isEmpty())) {
+            problems.addAll(keyTypes(tls));
+        }
         if (problems.isEmpty() && !tls.named().isEmpty()) {
             attempt(problems, () -> {
                 ServerKeys unused = new ServerKeys(tls);
@@ -58,6 +65,14 @@ public final class CertificateChecks {
                 }
             }
         }
+    }
+
+    private static List<String> keyTypes(ServerTls tls) {
+        return Stream.concat(Stream.of(tls.main()), tls.named().stream())
+                .flatMap(each -> Optional.ofNullable(each.privateKeyPem()).stream())
+                .flatMap(pem -> KeyTypes.objection(PemMaterial.privateKey(pem)).stream())
+                .distinct()
+                .toList();
     }
 
     private static void attempt(List<String> problems, Runnable check) {
@@ -103,11 +118,7 @@ public final class CertificateChecks {
     }
 
     private static boolean matches(PrivateKey key, X509Certificate certificate) {
-        String algorithm = switch (key.getAlgorithm()) {
-            case "EC" -> "SHA256withECDSA";
-            case "RSA" -> "SHA256withRSA";
-            default -> "Ed25519";
-        };
+        String algorithm = key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA";
         try {
             Signature proof = Signature.getInstance(algorithm);
             proof.initSign(key);

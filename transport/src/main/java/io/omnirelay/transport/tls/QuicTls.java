@@ -45,7 +45,12 @@ public final class QuicTls {
 
     /** A context for a client, which checks the server's name. Throws as {@link #server}. */
     public static QuicSslContext client(TlsMaterial tls) {
-        QuicSslContextBuilder builder = QuicSslContextBuilder.forClient().endpointIdentificationAlgorithm("HTTPS");
+        return client(tls, true);
+    }
+
+    static QuicSslContext client(TlsMaterial tls, boolean checksName) {
+        QuicSslContextBuilder builder =
+                QuicSslContextBuilder.forClient().endpointIdentificationAlgorithm(checksName ? "HTTPS" : null);
         if (tls.certificateChainPem() != null && tls.privateKeyPem() != null) {
             builder.keyManager(OneKey.of(tls), null);
         }

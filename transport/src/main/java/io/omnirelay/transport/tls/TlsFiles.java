@@ -2,6 +2,7 @@ package io.omnirelay.transport.tls;
 
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.internal.PemTexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,12 +22,15 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path ca, List<Named
         named = List.copyOf(named);
     }
 
-    /** @throws IOException if one cannot be read */
+    /**
+     * @throws IOException if one cannot be read
+     * @throws IllegalArgumentException if one does not hold what it should
+     */
     public ServerTls read() throws IOException {
         List<TlsMaterial> more = new ArrayList<>();
         for (Named each : named) {
-            more.add(TlsMaterial.fromFiles(each.certificate(), each.key(), null));
+            more.add(PemTexts.ofServer(each.certificate(), each.key(), null));
         }
-        return new ServerTls(TlsMaterial.fromFiles(certificate, key, ca), more);
+        return new ServerTls(PemTexts.ofServer(certificate, key, ca), more);
     }
 }

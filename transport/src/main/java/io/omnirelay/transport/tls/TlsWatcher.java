@@ -39,6 +39,11 @@ public final class TlsWatcher implements AutoCloseable {
     public interface Target {
         /** @throws IllegalArgumentException if they do not hold; then nothing has changed */
         void use(ServerTls tls);
+
+        /** What else speaks against certificates that are well formed. A change that has problems is not used. */
+        default List<String> problems(ServerTls tls) {
+            return List.of();
+        }
     }
 
     /**

@@ -43,7 +43,7 @@ public final class WatchedTls {
         this.used = first;
         this.usedSince = clock.instant();
         this.certificates = CertificateChecks.describe(first);
-        List<String> problems = CertificateChecks.problems(first, null, underTheirOwnCa, usedSince);
+        List<String> problems = problems(first, null);
         if (!problems.isEmpty()) {
             // Not the end: the other endpoints of the process may be all the better.
             LOG.error("TLS certificates of {}: {}", name, String.join("; ", problems));
@@ -144,7 +144,7 @@ public final class WatchedTls {
             }
             return;
         }
-        List<String> problems = CertificateChecks.problems(now, used, underTheirOwnCa, clock.instant());
+        List<String> problems = problems(now, used);
         if (!problems.isEmpty()) {
             refuse(String.join("; ", problems));
             return;
@@ -166,6 +166,11 @@ public final class WatchedTls {
                 name,
                 status.certificates().get(0).subject(),
                 status.expiry());
+    }
+
+    private List<String> problems(ServerTls tls, @Nullable ServerTls before) {
+        List<String> problems = CertificateChecks.problems(tls, before, underTheirOwnCa, clock.instant());
+        return problems.isEmpty() ? target.problems(tls) : problems;
     }
 
     private void refuse(String why) {

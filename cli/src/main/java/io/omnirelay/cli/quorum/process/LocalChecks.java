@@ -6,6 +6,7 @@ import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.DiskProbe;
 import io.omnirelay.cli.doctor.Finding;
+import io.omnirelay.cli.doctor.HandshakeFindings;
 import io.omnirelay.cli.doctor.MachineChecks;
 import io.omnirelay.cli.doctor.MachineProbe;
 import io.omnirelay.cli.doctor.Settings;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Checks the nodes whose files are in a quorum's directory on this machine, whether they are running or not. */
@@ -39,6 +41,7 @@ public final class LocalChecks {
             Check.MEMORY,
             Check.SWAP,
             Check.OPEN_FILES,
+            Check.TLS,
             Check.SETTINGS);
 
     private final Layout layout;
@@ -201,25 +204,48 @@ public final class LocalChecks {
             variables.keySet().removeIf(name -> name.startsWith("OMNIRELAY_"));
             variables.putAll(MachineProbe.environment(running.pid()));
         });
-        arguments.add("--print-config");
-        return new Local(node, process.orElse(null), settings(node, arguments, variables));
+        Map<String, String> settings = settings(node, arguments, variables);
+        if (!settings.isEmpty()) {
+            handshakes(node, arguments, variables);
+        }
+        return new Local(node, process.orElse(null), settings);
+    }
+
+    private void handshakes(String node, List<String> arguments, Map<String, String> variables) {
+        try {
+            HandshakeFindings.of(node, printed(server(arguments, "--check", variables)))
+                    .forEach(this::report);
+        } catch (IOException e) {
+            report(Check.TLS.unknown(node, "its configuration could not be checked: " + e.getMessage()));
+        }
+    }
+
+    private static Process server(List<String> arguments, String action, Map<String, String> variables)
+            throws IOException {
+        ProcessBuilder builder = new ProcessBuilder(Installation.ofProcess()
+                        .command(
+                                Installation.SERVER,
+                                Stream.concat(arguments.stream(), Stream.of(action))
+                                        .toList(),
+                                List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"),
+                                "",
+                                variables))
+                .redirectErrorStream(true);
+        builder.environment().clear();
+        builder.environment().putAll(variables);
+        Process process = builder.start();
+        process.getOutputStream().close();
+        return process;
+    }
+
+    private static String printed(Process process) throws IOException {
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     private Map<String, String> settings(String node, List<String> arguments, Map<String, String> variables) {
         try {
-            ProcessBuilder builder = new ProcessBuilder(Installation.ofProcess()
-                            .command(
-                                    Installation.SERVER,
-                                    arguments,
-                                    List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx64m"),
-                                    "",
-                                    variables))
-                    .redirectErrorStream(true);
-            builder.environment().clear();
-            builder.environment().putAll(variables);
-            Process process = builder.start();
-            process.getOutputStream().close();
-            String printed = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            Process process = server(arguments, "--print-config", variables);
+            String printed = printed(process);
             if (process.waitFor() == 0) {
                 return Settings.parse(printed);
             }

@@ -56,7 +56,13 @@ public final class RegistryCredentialsProvider extends XdsCredentialsProvider {
                 tls.keyManager(keys);
             }
         } catch (IOException | GeneralSecurityException e) {
-            throw new IllegalArgumentException("cannot read the meshkit credentials " + config + ": " + e, e);
+            throw new IllegalArgumentException(
+                    "cannot read the meshkit credentials " + config + ": " + e
+                            + (key == null
+                                    ? ""
+                                    : ". grpc-java needs the certificate in a file of its own, and an unencrypted"
+                                            + " PKCS#8 key: openssl pkey -in " + key + " -out converted.key"),
+                    e);
         }
         return token == null ? tls.build() : CompositeChannelCredentials.create(tls.build(), bearer(token.toPath()));
     }

@@ -107,7 +107,7 @@ public final class NodeChannel {
     public static TlsSource tls(Security security) {
         try {
             return new ReloadingTlsSource(security);
-        } catch (IOException e) {
+        } catch (IOException | IllegalArgumentException e) {
             throw unusable(e);
         }
     }
@@ -116,8 +116,8 @@ public final class NodeChannel {
     public static RegistryException unusable(Exception cause) {
         return RegistryException.of(
                 ErrorCode.INVALID_REQUEST,
-                "cannot use the TLS files: " + cause,
-                "Check ca, certificate and key: PEM, and the key unencrypted PKCS #8.",
+                "cannot use the TLS files: " + (cause instanceof IllegalArgumentException ? cause.getMessage() : cause),
+                "Check that ca, certificate and key are PEM files, and that the key is not encrypted.",
                 cause);
     }
 

@@ -2,6 +2,7 @@ package io.meshkit.client.internal.calls;
 
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.TlsSource;
+import io.omnirelay.transport.internal.PemTexts;
 import java.io.IOException;
 
 /**
@@ -15,7 +16,7 @@ final class ReloadingTlsSource implements TlsSource {
     /** @throws IOException if one cannot be read now */
     ReloadingTlsSource(Security security) throws IOException {
         this.files = TlsSource.files(security.certificate(), security.key(), security.ca());
-        this.last = files.current();
+        this.last = PemTexts.usable(security.certificate(), security.key(), security.ca());
     }
 
     @Override

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ca          PEM of the CA that signed the nodes' certificates; null: the platform's trust store
  * @param certificate PEM chain of the client certificate, with {@code key}; null: no client certificate
- * @param key         PEM of its unencrypted PKCS #8 key
+ * @param key         PEM of its unencrypted key
  * @param token       asked before every attempt for the bearer token; null: none
  */
 public record Security(

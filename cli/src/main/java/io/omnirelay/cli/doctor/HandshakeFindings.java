@@ -1,0 +1,28 @@
+package io.omnirelay.cli.doctor;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** Turns what {@code server run --check} prints about a node's TLS files into findings. */
+public final class HandshakeFindings {
+    private static final Pattern PROBLEM = Pattern.compile("(?m)^  ((?:tls\\.[a-z.]+|replication): .*)$");
+    private static final Pattern SKIPPED = Pattern.compile("(?m)^  note: (.*no TLS handshake was tried.*)$");
+
+    private HandshakeFindings() {}
+
+    public static List<Finding> of(String node, String printed) {
+        List<Finding> findings = new ArrayList<>();
+        PROBLEM.matcher(printed).results().forEach(line -> findings.add(Check.TLS.warning(node, line.group(1), "")));
+        SKIPPED.matcher(printed).results().forEach(line -> findings.add(Check.TLS.unknown(node, line.group(1))));
+        if (!findings.isEmpty()) {
+            return findings;
+        }
+        return List.of(
+                printed.contains("The configuration can be used.")
+                        ? Check.TLS.well(node, "TLS handshakes succeed with its certificate files")
+                        : Check.TLS.unknown(
+                                node,
+                                "server run --check fails: " + printed.strip().replaceAll("\\s+", " ")));
+    }
+}

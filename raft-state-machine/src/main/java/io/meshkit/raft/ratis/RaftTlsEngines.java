@@ -1,0 +1,27 @@
+package io.meshkit.raft.ratis;
+
+import io.meshkit.raft.RaftTls;
+import javax.net.ssl.SSLEngine;
+import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.grpc.GrpcUtil;
+import org.apache.ratis.thirdparty.io.netty.buffer.ByteBufAllocator;
+import org.apache.ratis.thirdparty.io.netty.util.ReferenceCountUtil;
+import org.jspecify.annotations.Nullable;
+
+/** Both ends of a connection to the Raft port, for a trial handshake. Ratis has its own copy of the TLS library. */
+public record RaftTlsEngines(SSLEngine client, SSLEngine server) implements AutoCloseable {
+
+    /** @param host that the client calls, or null */
+    public static RaftTlsEngines of(RaftTls files, @Nullable String host) {
+        GrpcTlsConfig tls = RatisSettings.mutualTls(files);
+        return new RaftTlsEngines(
+                GrpcUtil.buildSslContextForClient(tls).newEngine(ByteBufAllocator.DEFAULT, host, 0),
+                GrpcUtil.buildSslContextForServer(tls).newEngine(ByteBufAllocator.DEFAULT));
+    }
+
+    @Override
+    public void close() {
+        ReferenceCountUtil.release(client);
+        ReferenceCountUtil.release(server);
+    }
+}

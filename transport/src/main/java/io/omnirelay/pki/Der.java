@@ -1,0 +1,76 @@
+package io.omnirelay.pki;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** The little of DER (X.690) that is needed to convert keys. BouncyCastle is not a dependency of clients. */
+final class Der {
+    static final int OCTET_STRING = 0x04;
+    static final int SEQUENCE = 0x30;
+
+    private Der() {}
+
+    /** An element whose content is the parts, one after another. */
+    static byte[] element(int tag, byte[]... parts) {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        Arrays.stream(parts).forEach(content::writeBytes);
+        int length = content.size();
+        ByteArrayOutputStream element = new ByteArrayOutputStream();
+        element.write(tag);
+        if (length < 0x80) {
+            element.write(length);
+        } else {
+            int bytes = Integer.BYTES - Integer.numberOfLeadingZeros(length) / Byte.SIZE;
+            element.write(0x80 | bytes);
+            for (int i = bytes - 1; i >= 0; i--) {
+                element.write(length >>> (i * Byte.SIZE));
+            }
+        }
+        element.writeBytes(content.toByteArray());
+        return element.toByteArray();
+    }
+
+    /**
+     * The content of the first field of the sequence that has the tag.
+     *
+     * @throws IllegalArgumentException if the encoding is damaged
+     */
+    static Optional<byte[]> field(byte[] sequence, int tag) {
+        try {
+            ByteBuffer outer = ByteBuffer.wrap(sequence);
+            outer.get();
+            ByteBuffer fields = ByteBuffer.wrap(content(outer));
+            while (fields.hasRemaining()) {
+                int found = Byte.toUnsignedInt(fields.get());
+                byte[] content = content(fields);
+                if (found == tag) {
+                    return Optional.of(content);
+                }
+            }
+            return Optional.empty();
+        } catch (BufferUnderflowException e) {
+            throw new IllegalArgumentException("it ends too early", e);
+        }
+    }
+
+    /** Reads a length and that many bytes. */
+    private static byte[] content(ByteBuffer in) {
+        int length = Byte.toUnsignedInt(in.get());
+        if (length >= 0x80) {
+            int bytes = length - 0x80;
+            length = 0;
+            for (int i = 0; i < bytes; i++) {
+                length = (length << Byte.SIZE) | Byte.toUnsignedInt(in.get());
+            }
+        }
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] content = new byte[length];
+        in.get(content);
+        return content;
+    }
+}

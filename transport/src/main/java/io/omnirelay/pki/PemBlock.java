@@ -1,0 +1,49 @@
+package io.omnirelay.pki;
+
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One block of a PEM text.
+ *
+ * @param body between the BEGIN and END lines; null if the END line is missing
+ */
+record PemBlock(String label, @Nullable String body) {
+    private static final Pattern BEGIN = Pattern.compile("-----BEGIN ([A-Z0-9 #]+)-----");
+
+    /** The blocks of the text, in order. Whatever surrounds them is ignored, as RFC 7468 requires. */
+    static List<PemBlock> all(String pem) {
+        List<PemBlock> blocks = new ArrayList<>();
+        Matcher begin = BEGIN.matcher(pem);
+        while (begin.find()) {
+            String label = begin.group(1);
+            int end = pem.indexOf("-----", begin.end());
+            boolean complete = end >= 0 && pem.startsWith("-----END " + label + "-----", end);
+            blocks.add(new PemBlock(label, complete ? pem.substring(begin.end(), end) : null));
+        }
+        return blocks;
+    }
+
+    /** Whether it is encrypted, as PKCS#8 or with the headers of OpenSSL's traditional format. */
+    boolean isEncrypted() {
+        return label.startsWith("ENCRYPTED") || (body != null && body.contains("4,ENCRYPTED"));
+    }
+
+    /** @throws IllegalArgumentException if the block is damaged */
+    byte[] der() {
+        if (body == null) {
+            throw new IllegalArgumentException("its END line is missing");
+        }
+        return Base64.getMimeDecoder().decode(body);
+    }
+
+    /** Never shows the body, which may be a key. */
+    @Override
+    public String toString() {
+        return label;
+    }
+}

@@ -1,0 +1,77 @@
+package io.omnirelay.transport.internal;
+
+import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.TlsMaterial;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.cert.CertificateException;
+import java.util.Optional;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Reads PEM files, and names the file if its content cannot be used. */
+public final class PemTexts {
+    private PemTexts() {}
+
+    /** Only the blocks matter, and they are ASCII, so the text around them may be in any encoding. */
+    public static String read(Path file) throws IOException {
+        byte[] bytes = Files.readAllBytes(file);
+        return new String(bytes, TextFiles.charset(bytes));
+    }
+
+    /**
+     * Reads the files of one side of a connection, which must work with every transport.
+     *
+     * @throws IOException if one cannot be read
+     * @throws IllegalArgumentException with the file and the remedy, if one does not hold what it should
+     */
+    public static TlsMaterial usable(@Nullable Path certificate, @Nullable Path key, @Nullable Path ca)
+            throws IOException {
+        return read(certificate, key, ca, KeyTypes::objection);
+    }
+
+    /** As {@link #usable}, but a key that works with only some clients does not keep a server from starting. */
+    public static TlsMaterial ofServer(Path certificate, Path key, @Nullable Path ca) throws IOException {
+        return read(certificate, key, ca, own -> KeyTypes.objection(own).filter(unused -> !KeyTypes.canServe(own)));
+    }
+
+    private static TlsMaterial read(
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable Path ca,
+            Function<PrivateKey, Optional<String>> objection)
+            throws IOException {
+        TlsMaterial material = TlsMaterial.fromFiles(certificate, key, ca);
+        requireCertificates(certificate, material.certificateChainPem());
+        requireCertificates(ca, material.trustedCaPem());
+        if (material.privateKeyPem() != null) {
+            try {
+                Optional<String> problem =
+                        objection.apply(Pem.anyPrivateKey(material.privateKeyPem(), String.valueOf(key)));
+                if (problem.isPresent()) {
+                    throw new IllegalArgumentException(key + ": " + problem.get());
+                }
+            } catch (GeneralSecurityException e) {
+                throw new IllegalArgumentException(key + ": " + e.getMessage(), e);
+            }
+        }
+        return material;
+    }
+
+    private static void requireCertificates(@Nullable Path file, @Nullable String pem) {
+        if (pem == null) {
+            return;
+        }
+        try {
+            Pem.certificates(pem);
+        } catch (CertificateException e) {
+            String remedy = pem.contains("-----BEGIN ")
+                    ? ""
+                    : ". Convert DER with: openssl x509 -inform DER -in " + file + " -out converted.pem";
+            throw new IllegalArgumentException(file + ": " + e.getMessage() + remedy, e);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package io.omnirelay.transport.tls;
+
+import io.netty.bootstrap.Bootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioDatagramChannel;
+import io.netty.handler.codec.http3.Http3;
+import io.netty.handler.codec.quic.Quic;
+import io.netty.handler.codec.quic.QuicChannel;
+import io.netty.handler.codec.quic.QuicSslContext;
+import io.omnirelay.transport.TlsMaterial;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Performs a QUIC handshake between two sockets on loopback. QUIC has its own TLS library, which needs a connection. */
+public final class QuicHandshake {
+    private static final long LIMIT_SECONDS = 10;
+
+    private QuicHandshake() {}
+
+    /** Whether the native library for QUIC can be loaded. */
+    public static boolean isAvailable() {
+        return Quic.isAvailable();
+    }
+
+    /**
+     * The client does not verify the server's name.
+     *
+     * @throws IOException if either side refuses
+     */
+    public static void perform(TlsMaterial client, QuicSslContext server) throws IOException, InterruptedException {
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
+        try {
+            Channel listener = bind(
+                    loop,
+                    Http3.newQuicServerCodecBuilder()
+                            .sslContext(server)
+                            .handler(new Quiet())
+                            .build());
+            Channel caller = bind(
+                    loop,
+                    Http3.newQuicClientCodecBuilder()
+                            .sslContext(QuicTls.client(client, false))
+                            .build());
+            QuicChannel.newBootstrap(caller)
+                    .handler(new Quiet())
+                    .remoteAddress(listener.localAddress())
+                    .connect()
+                    .get(LIMIT_SECONDS, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(Handshakes.reason(e), e);
+        } finally {
+            loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).await();
+        }
+    }
+
+    private static Channel bind(EventLoopGroup loop, ChannelHandler codec) throws InterruptedException {
+        return new Bootstrap()
+                .group(loop)
+                .channel(NioDatagramChannel.class)
+                .handler(codec)
+                .bind(InetAddress.getLoopbackAddress(), 0)
+                .sync()
+                .channel();
+    }
+
+    /** Keeps Netty from logging a failure that the caller reports. */
+    @ChannelHandler.Sharable
+    private static final class Quiet extends ChannelInboundHandlerAdapter {
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var unused = context.close();
+        }
+    }
+}
