@@ -83,6 +83,7 @@ class VerbCoverageTest {
                         // A backup asks for these after a watch, which the fake quorum refuses; RecoveryIT needs them.
                         .filter(method -> !method.equals("ListCredentialHashes"))
                         // What regions ask each other.
+                        .filter(method -> !method.equals("ListSharedCredentials"))
                         .filter(method ->
                                 !method.equals("ExchangeRegionState") && !method.equals("HashReplicatedRecords"))
                         .collect(Collectors.toCollection(TreeSet::new)));

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import io.meshkit.v1.ShareCredentialsRequest;
 import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.FenceWritesRequest;
@@ -96,6 +97,15 @@ public class ReplicationApi {
 
     public CompletableFuture<ReplicationMutationResponse> unfenceAsync(UnfenceWritesRequest request) {
         return client.callAsync(ReplicationServiceGrpc.getUnfenceWritesMethod(), request);
+    }
+
+    /** Makes tokens and workload certificates valid in all regions, or again only where they were issued. */
+    public ReplicationMutationResponse shareCredentials(ShareCredentialsRequest request) {
+        return Answer.of(shareCredentialsAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> shareCredentialsAsync(ShareCredentialsRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getShareCredentialsMethod(), request);
     }
 
     /** A planned failover has only begun when this answers; {@link #status} shows its end. */

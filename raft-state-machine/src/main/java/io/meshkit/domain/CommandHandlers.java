@@ -1,5 +1,6 @@
 package io.meshkit.domain;
 
+import io.meshkit.domain.replication.CredentialCopies;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.BindingHandlers;
 import io.meshkit.domain.access.RoleHandlers;
@@ -83,6 +84,7 @@ public final class CommandHandlers {
         add(new RecoverHandler());
         RegionHandlers.all().forEach(CommandHandlers::add);
         FailoverHandlers.all().forEach(CommandHandlers::add);
+        CredentialCopies.all().forEach(CommandHandlers::add);
         CopyHandlers.all().forEach(CommandHandlers::add);
         add(MemberHandlers.note());
         add(new TransactHandler(CommandHandlers::ofRecord));

@@ -3,6 +3,8 @@ package io.meshkit.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.meshkit.v1.DropCredentialCopiesRequest;
+import io.meshkit.v1.CopyCredentialsRequest;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
@@ -90,6 +92,8 @@ class CommandsTest {
             ReplicateRequest.getDescriptor(),
             BackfillRequest.getDescriptor(),
             AdvanceFailoverRequest.getDescriptor(),
+            CopyCredentialsRequest.getDescriptor(),
+            DropCredentialCopiesRequest.getDescriptor(),
             InvalidateRegionRequest.getDescriptor());
 
     private static Stream<MethodDescriptor> verbs(VerbKind kind) {

@@ -1,5 +1,11 @@
 package io.meshkit.server;
 
+import io.meshkit.v1.FollowPrimaryRequest;
+import io.meshkit.v1.AddRegionRequest;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.StartReplicationRequest;
+import io.meshkit.client.ReplicationApi;
+import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
@@ -50,23 +56,39 @@ final class MemoryRegion implements AutoCloseable {
         Credential link = files.clientCertificate("link");
         Files.writeString(tls("link.pem"), link.certificatePem());
         Files.writeString(tls("link.key"), link.privateKeyPem());
-        client = MeshKitClient.builder()
-                .endpoint(new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
-                .ca(tls("server-ca.pem"))
-                .bearerToken(() -> QuorumFiles.ADMIN_TOKEN)
-                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
-                .transport(TransportMode.GRPC)
-                .followPrimary(false)
-                .build();
+        client = caller().bearerToken(() -> QuorumFiles.ADMIN_TOKEN).build();
     }
 
     void trust(MemoryRegion other) throws IOException {
         Files.writeString(tls("ca.pem"), other.files.clientCaPem(), StandardOpenOption.APPEND);
+        Files.writeString(tls("server-ca.pem"), other.files.clientCaPem(), StandardOpenOption.APPEND);
     }
 
     /** @param settings as key=value */
     void start(String... settings) throws Exception {
         node = MemoryNode.start(ServerConfig.load(member.config(), Map.of(), List.of(settings)), "test", store, clock);
+    }
+
+    /** Starts a replication at the primary, and follows it. */
+    void follow(MemoryRegion primary) {
+        ReplicationApi api = primary.client.replication();
+        api.start(StartReplicationRequest.newBuilder().setRegion(primary.region()).build());
+        Replication record = api.addRegion(AddRegionRequest.newBuilder().setRegion(region()).build()).getReplication();
+        client.replication().follow(FollowPrimaryRequest.newBuilder().setReplication(record).build());
+    }
+
+    Endpoint endpoint() {
+        return new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc());
+    }
+
+    /** A client of this region alone, which still needs a credential. */
+    MeshKitClientBuilder caller() {
+        return MeshKitClient.builder()
+                .endpoint(endpoint())
+                .ca(tls("server-ca.pem"))
+                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
+                .transport(TransportMode.GRPC)
+                .followPrimary(false);
     }
 
     /** Lets time pass for leases. The wall time stays in step with other regions and with the certificates. */
@@ -96,7 +118,7 @@ final class MemoryRegion implements AutoCloseable {
         return RegionSteps.find(client.replication().status().getRegionsList(), other.name);
     }
 
-    private Path tls(String file) {
+    Path tls(String file) {
         return member.directory().resolve("tls").resolve(file);
     }
 

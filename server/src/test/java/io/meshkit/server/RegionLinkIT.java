@@ -207,7 +207,7 @@ class RegionLinkIT {
     void certificateOfAnUntrustedQuorum_isNamedAsTheCause_andThePrimaryGoesOn() throws Exception {
         eu.start();
         us.start();
-        follow();
+        us.follow(eu);
 
         Await.every(20).until(() -> us.sees(eu).getProblem().contains("certificate"));
         assertThat(us.row().getRole()).isEqualTo(RegionRole.REGION_ROLE_BACKFILLING);
@@ -235,23 +235,8 @@ class RegionLinkIT {
         us.trust(eu);
         eu.start(settingsOfPrimary);
         us.start();
-        follow();
+        us.follow(eu);
         caughtUp();
-    }
-
-    private void follow() {
-        eu.client
-                .replication()
-                .start(StartReplicationRequest.newBuilder()
-                        .setRegion(eu.region())
-                        .build());
-        Replication record = eu.client
-                .replication()
-                .addRegion(AddRegionRequest.newBuilder().setRegion(us.region()).build())
-                .getReplication();
-        us.client
-                .replication()
-                .follow(FollowPrimaryRequest.newBuilder().setReplication(record).build());
     }
 
     private void caughtUp() throws InterruptedException {

@@ -40,6 +40,9 @@ final class ReadVerbs {
     /** They read all records. */
     private static final String HEAVY = "HashReplicatedRecords,VerifyReplication";
 
+    /** Only other regions may call it. */
+    private static final String FOR_REGIONS = "ListSharedCredentials";
+
     private static final String ABSENT = "meshkit-probe-absent";
     private static final List<String> NAMES =
             List.of("id", "name", "namespace", "shard_id", "node_id", "peer_id", "scope");
@@ -113,6 +116,7 @@ final class ReadVerbs {
                 .map(Verb::of)
                 .filter(verb -> List.of(kinds).contains(verb.rule().getKind())
                         && verb.rule().getScopeValue() <= Scope.SCOPE_READ_VALUE
+                        && !verb.name().equals(FOR_REGIONS)
                         && !skipped.contains(verb.name()))
                 .toList();
     }

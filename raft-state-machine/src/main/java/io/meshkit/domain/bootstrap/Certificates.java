@@ -73,16 +73,21 @@ final class Certificates {
     static Reply issue(CommandContext context, WorkloadCertificate certificate) {
         RecordRef<WorkloadCertificate> ref = CERTIFICATE.ref(certificate.getSerial());
         context.create(ref, certificate);
+        sweep(context);
+        return new Reply.Accepted(
+                JoinResponse.newBuilder().setCertificate(CERTIFICATE.get(context.view(), ref)),
+                "",
+                context.nextRevision());
+    }
+
+    /** Removes some certificates that have expired. */
+    static void sweep(CommandContext context) {
         Expired.sweep(
                 context,
                 RowKeys.CERTIFICATES_BY_EXPIRY,
                 context.timeMs() - DomainLimits.CERTIFICATE_KEPT_MS,
                 CERTIFICATE,
                 CERTIFICATE::ref);
-        return new Reply.Accepted(
-                JoinResponse.newBuilder().setCertificate(CERTIFICATE.get(context.view(), ref)),
-                "",
-                context.nextRevision());
     }
 
     static boolean isSerial(String serial) {

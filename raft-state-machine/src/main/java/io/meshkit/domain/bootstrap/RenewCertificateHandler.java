@@ -131,14 +131,17 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
 
     private static Reply renew(
             CommandContext context, RenewCertificateRequest request, WorkloadCertificate current, Lifetime lifetime) {
-        WorkloadCertificate next = current.toBuilder()
+        WorkloadCertificate.Builder next = current.toBuilder()
                 .setSerial(request.getSerial())
                 .setMeta(RecordMeta.newBuilder().putAllLabels(current.getMeta().getLabelsMap()))
                 .setPublicKeySha256(request.getPublicKeySha256())
                 .setIssuedAt(context.time())
                 .setExpiresAt(Certificates.end(context.timeMs() + lifetime.ms(lifetimeMs(current))))
                 .setRenewedFrom(current.getSerial())
-                .build();
-        return Certificates.issue(context, next);
+                .clearIssuedByQuorum();
+        if (context.mayShareCredentials()) {
+            next.setJoinedAt(CertificateCopies.joinedAt(current));
+        }
+        return Certificates.issue(context, next.build());
     }
 }

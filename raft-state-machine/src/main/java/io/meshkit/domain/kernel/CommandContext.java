@@ -208,6 +208,11 @@ public final class CommandContext {
         return region;
     }
 
+    /** Whether to store what other regions need in order to share this quorum's credentials, now or later. */
+    public boolean mayShareCredentials() {
+        return region.isReplicated() && counters.featureLevel >= FeatureLevel.SHARED_CREDENTIALS;
+    }
+
     /** For restoring a backup. */
     public Restoration restoration() {
         return new Restoration(this);

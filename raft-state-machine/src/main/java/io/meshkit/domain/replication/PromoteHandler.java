@@ -1,5 +1,6 @@
 package io.meshkit.domain.replication;
 
+import java.util.ArrayList;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
@@ -76,8 +77,13 @@ final class PromoteHandler implements CommandHandler<PromoteRegionRequest> {
             return RegionVerb.accepted(context, List.of());
         }
         Preflight preflight = new Preflight(context, topology, request.getObservedList());
-        List<PreflightCheck> checks =
-                request.getForce() ? preflight.forced() : preflight.planned(request.getRegion(), pauseMs);
+        List<PreflightCheck> checks = new ArrayList<>(
+                request.getForce() ? preflight.forced() : preflight.planned(request.getRegion(), pauseMs));
+        // The response to a real promotion is stored, and members of older versions must store the same.
+        if (request.getOptions().getDryRun()) {
+            CredentialCheck credentials = new CredentialCheck(context, topology, request.getRegion());
+            checks.add(request.getForce() ? credentials.forced() : credentials.planned());
+        }
         Optional<PreflightCheck> failed =
                 checks.stream().filter(check -> !check.getPassed()).findFirst();
         if (failed.isEmpty()) {

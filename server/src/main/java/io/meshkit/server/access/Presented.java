@@ -1,5 +1,8 @@
 package io.meshkit.server.access;
 
+import javax.net.ssl.SSLPeerUnverifiedException;
+import java.security.cert.Certificate;
+import java.util.List;
 import io.omnirelay.pki.PeerIdentity;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
@@ -15,17 +18,29 @@ import org.jspecify.annotations.Nullable;
  *
  * @param authorization the header's value, or null
  * @param certificate   verified by TLS, or null
+ * @param chain         that certificate and the others that the caller sent with it
  */
 public record Presented(
-        @Nullable String authorization, @Nullable PeerIdentity certificate) {
+        @Nullable String authorization, @Nullable PeerIdentity certificate, List<Certificate> chain) {
     private static final String BEARER = "Bearer ";
     /** Separates the values of several headers (RFC 9110 §5.3); no credential that is accepted here contains it. */
     private static final char SEVERAL = ',';
 
+    public Presented(@Nullable String authorization, @Nullable PeerIdentity certificate) {
+        this(authorization, certificate, certificate == null ? List.of() : List.of(certificate.certificate()));
+    }
+
     /** @param session of the connection, or null where there is no TLS */
     public static Presented of(@Nullable String authorization, @Nullable SSLSession session) {
-        return new Presented(
-                authorization, session == null ? null : PeerIdentity.of(session).orElse(null));
+        PeerIdentity identity = session == null ? null : PeerIdentity.of(session).orElse(null);
+        if (session == null || identity == null) {
+            return new Presented(authorization, null);
+        }
+        try {
+            return new Presented(authorization, identity, List.of(session.getPeerCertificates()));
+        } catch (SSLPeerUnverifiedException e) {
+            return new Presented(authorization, null);
+        }
     }
 
     /** Like {@link #of(String, SSLSession)}, from all headers of that name. */

@@ -127,7 +127,9 @@ public final class Joins {
                     principal.name() + " is the name of a member of the quorum",
                     "members renew their certificates among themselves");
         }
-        return renew(request, principal.caller().credential().getId(), false, issuer.ready());
+        // A workload that joined in another region keeps that region's trust domain.
+        String joined = SpiffePaths.trustDomain(principal.name());
+        return renew(request, joined, principal.caller().credential().getId(), false, issuer.ready());
     }
 
     /**
@@ -141,7 +143,7 @@ public final class Joins {
         if (first.isPresent()) {
             members.requireMember(node.value());
         }
-        Minted minted = renew(request, shown.getSerialNumber().toString(16), true, members.ready());
+        Minted minted = renew(request, quorumId, shown.getSerialNumber().toString(16), true, members.ready());
         return first.isEmpty()
                 ? minted
                 : new Minted(
@@ -150,7 +152,7 @@ public final class Joins {
                         minted.completion());
     }
 
-    private Minted renew(RenewCertificateRequest request, String serial, boolean member, Issuer.Ready ready) {
+    private Minted renew(RenewCertificateRequest request, String trustDomain, String serial, boolean member, Issuer.Ready ready) {
         if (!request.getSerial().isEmpty()
                 || !request.getPublicKeySha256().isEmpty()
                 || request.hasFirstCertificate()) {
@@ -159,7 +161,7 @@ public final class Joins {
         rate.take();
         SigningRequest asked = parse(request.getCertificateRequest());
         byte[] message =
-                PossessionProof.ofRenewal(quorumId, serial, HexFormat.of().formatHex(asked.publicKeySha256()));
+                PossessionProof.ofRenewal(trustDomain, serial, HexFormat.of().formatHex(asked.publicKeySha256()));
         Possession.require(asked, message, request.getSignature(), "signature", "certificate");
         RenewCertificateRequest minted = request.toBuilder()
                 .setSerial(serial())
@@ -220,7 +222,7 @@ public final class Joins {
                 .setServerTrust(trust.pem())
                 .setRenewAt(renewAt(decided))
                 .addAllEndpoints(endpoints.get())
-                .setQuorumId(quorumId);
+                .setQuorumId(member ? quorumId : SpiffePaths.trustDomain(decided.getSpiffeId()));
         return member
                 ? complete.setAdmission(members.admission()).build()
                 : complete.setWorkloadTrust(ready.pem()).build();

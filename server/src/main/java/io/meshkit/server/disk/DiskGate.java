@@ -156,7 +156,7 @@ public final class DiskGate {
                     REVOKE_CERTIFICATES,
                     DELETE_ISSUING_POLICY -> true;
             // A full disk is a reason to fail over.
-            case PROMOTE_REGION, FENCE_WRITES, UNFENCE_WRITES -> true;
+            case PROMOTE_REGION, SHARE_CREDENTIALS, FENCE_WRITES, UNFENCE_WRITES -> true;
             default -> false;
         };
     }

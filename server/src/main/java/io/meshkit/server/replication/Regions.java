@@ -45,6 +45,7 @@ public final class Regions implements ApplyListener {
     private volatile Topology newest = new Topology(Replication.getDefaultInstance());
     private volatile boolean caughtUp;
     private volatile String feedTrouble = "";
+    private volatile String credentialTrouble = "";
     /** Whether there are links to all regions that the state had at the start. Used by the replicator alone. */
     private boolean connected;
 
@@ -146,7 +147,10 @@ public final class Regions implements ApplyListener {
         }
         RegionLink primary = links.get(topology.primary());
         String problem = primary == null ? "" : primary.answer().status().getProblem();
-        return problem.isEmpty() ? feedTrouble : own + " cannot read " + topology.primary() + ": " + problem;
+        if (!problem.isEmpty()) {
+            return own + " cannot read " + topology.primary() + ": " + problem;
+        }
+        return feedTrouble.isEmpty() ? credentialTrouble : feedTrouble;
     }
 
     /** The status with how far that region is behind this one. */
@@ -237,6 +241,11 @@ public final class Regions implements ApplyListener {
     /** @param trouble why the leader gets no changes; empty if it does */
     void feedTrouble(String trouble) {
         feedTrouble = trouble;
+    }
+
+    /** @param trouble why the leader cannot copy shared credentials; empty if it can */
+    void credentialTrouble(String trouble) {
+        credentialTrouble = trouble;
     }
 
     void signal() {

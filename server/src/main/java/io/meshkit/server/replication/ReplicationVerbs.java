@@ -1,5 +1,11 @@
 package io.meshkit.server.replication;
 
+import io.meshkit.domain.records.CertificateKind;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.v1.ListSharedCredentialsResponse;
+import io.meshkit.v1.ListSharedCredentialsRequest;
+import io.meshkit.v1.RevokeCertificatesRequest;
+import io.meshkit.v1.Region;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -33,7 +39,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** The RPCs of replication that a node answers itself. Thread: any number; blocks. */
-public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier, DiskGate disk) {
+public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier, DiskGate disk, CredentialSource credentials) {
 
     /** The handlers, by the full name of the request message. */
     public Map<String, NodeVerbs.Handler> handlers() {
@@ -43,6 +49,8 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                 NodeVerbs.name(ExchangeRegionStateRequest.getDefaultInstance()),
                         (request, principal, deadline) ->
                                 exchange(((ExchangeRegionStateRequest) request).getOwn(), principal, deadline),
+                NodeVerbs.name(ListSharedCredentialsRequest.getDefaultInstance()),
+                        (request, principal, deadline) -> credentials((ListSharedCredentialsRequest) request, principal, deadline),
                 NodeVerbs.name(ListRegionsRequest.getDefaultInstance()), (request, principal, deadline) -> list(),
                 NodeVerbs.name(VerifyReplicationRequest.getDefaultInstance()),
                         (request, principal, deadline) -> verify((VerifyReplicationRequest) request, deadline));
@@ -61,7 +69,35 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                             .build();
             return new Minting.Minted(observed, UnaryOperator.identity());
         });
+        all.computeIfPresent(
+                NodeVerbs.name(RevokeCertificatesRequest.getDefaultInstance()),
+                (name, own) -> (request, principal) -> hasCertificates(((RevokeCertificatesRequest) request).getSpiffeId())
+                        ? new Minting.Minted(request, UnaryOperator.identity())
+                        : own.mint(request, principal));
         return all;
+    }
+
+    /** A region holds certificates from the trust domains of other regions, including regions that were removed. */
+    private boolean hasCertificates(String spiffeId) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return Rows.count(view, CertificateKind.bySpiffePrefix(spiffeId)) > 0;
+        }
+    }
+
+    private ListSharedCredentialsResponse credentials(
+            ListSharedCredentialsRequest request, Principal principal, Deadline deadline) {
+        if (regions.newest().record().getRegionsList().stream().noneMatch(region -> isLink(region, principal))) {
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "only the nodes of other regions may read shared credentials",
+                    "list tokens and certificates with omnirelay mesh access and omnirelay mesh bootstrap");
+        }
+        barrier.confirm(deadline);
+        return credentials.list(request);
+    }
+
+    private static boolean isLink(Region region, Principal principal) {
+        return region.getPrincipal().equals(principal.name()) && principal.method().equals(AccessResolver.MTLS_METHOD);
     }
 
     private GetReplicationStatusResponse status(Deadline deadline) {
@@ -80,8 +116,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
         // So a former primary learns of its successor also if it cannot call it.
         if (regions.newest()
                 .region(caller.getRegion())
-                .filter(region -> region.getPrincipal().equals(principal.name())
-                        && principal.method().equals(AccessResolver.MTLS_METHOD))
+                .filter(region -> isLink(region, principal))
                 .isPresent()) {
             regions.heard(caller.getReplication());
             regions.link(caller.getRegion()).ifPresent(link -> link.onReported(caller));

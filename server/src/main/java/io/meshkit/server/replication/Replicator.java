@@ -1,5 +1,11 @@
 package io.meshkit.server.replication;
 
+import io.meshkit.v1.DropCredentialCopiesRequest;
+import io.meshkit.domain.replication.CredentialCopies;
+import io.meshkit.storage.StoreSnapshot;
+import java.util.Objects;
+import java.util.HashMap;
+import java.util.Map;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
@@ -41,10 +47,13 @@ public final class Replicator implements AutoCloseable {
     private final Path directory;
     private final ReplicationMetrics metrics;
     private final Thread thread;
+    private final Runnable updateTrust;
+    private final Map<RegionLink, CredentialFeed> credentialFeeds = new HashMap<>();
     private volatile boolean closed;
     private @Nullable ChangeFeed feed;
 
-    private Replicator(Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry) {
+    private Replicator(Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry, Runnable updateTrust) {
+        this.updateTrust = updateTrust;
         this.regions = regions;
         this.log = log;
         this.barrier = barrier;
@@ -53,16 +62,23 @@ public final class Replicator implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("replicator").daemon().unstarted(this::run);
     }
 
-    /** @param directory has room for a copy of the records */
+    /**
+     * @param directory has room for a copy of the records
+     * @param updateTrust makes the client ports trust the workload CAs that are stored now; called on every node
+     */
     public static Replicator start(
-            Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry) {
-        Replicator replicator = new Replicator(regions, log, barrier, directory, registry);
+            Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry, Runnable updateTrust) {
+        Replicator replicator = new Replicator(regions, log, barrier, directory, registry, updateTrust);
         replicator.thread.start();
         return replicator;
     }
 
     static Command command(Message request) {
         return Commands.withRequestId(Commands.ofSystem(request, PRINCIPAL), RequestIds.next("replication"));
+    }
+
+    static void propose(LeaderLog log, Message request) {
+        Waits.awaitAccepted(log.replica().propose(command(request), PROPOSAL_MS), Deadline.inMs(PROPOSAL_MS));
     }
 
     private void run() {
@@ -74,6 +90,7 @@ public final class Replicator implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             feedFrom(null);
+            copyCredentialsFrom(List.of());
             regions.links().forEach(RegionLink::close);
         }
     }
@@ -87,8 +104,13 @@ public final class Replicator implements AutoCloseable {
             boolean isRegion = !regions.name().isEmpty();
             if (isRegion && log.replica().isLeader()) {
                 lead();
+                shareCredentials();
             } else {
                 feedFrom(null);
+                copyCredentialsFrom(List.of());
+            }
+            if (isRegion) {
+                updateTrust.run();
             }
             return isRegion ? LOOK_MS : IDLE_MS;
         } catch (RegistryException e) {
@@ -107,7 +129,7 @@ public final class Replicator implements AutoCloseable {
                 regions.links().stream().map(link -> link.answer().status()).toList();
         Message step = RegionSteps.next(own, regions.newest(), others, regions.nowMs());
         if (step != null) {
-            Waits.awaitAccepted(log.replica().propose(command(step), PROPOSAL_MS), Deadline.inMs(PROPOSAL_MS));
+            propose(log, step);
             LOG.info(
                     "region {}: {}",
                     own.getRegion(),
@@ -119,6 +141,35 @@ public final class Replicator implements AutoCloseable {
                     .flatMap(regions::link)
                     .orElse(null));
         }
+    }
+
+    private void shareCredentials() {
+        boolean areShared;
+        boolean hasCopies;
+        try (StoreSnapshot view = log.replica().snapshot()) {
+            areShared = CredentialCopies.areShared(view);
+            hasCopies = CredentialCopies.exist(view);
+        }
+        copyCredentialsFrom(areShared ? regions.links() : List.of());
+        if (!areShared && hasCopies) {
+            propose(log, DropCredentialCopiesRequest.getDefaultInstance());
+            regions.signal();
+        }
+    }
+
+    private void copyCredentialsFrom(List<RegionLink> sources) {
+        for (RegionLink link : List.copyOf(credentialFeeds.keySet())) {
+            if (!sources.contains(link)) {
+                Objects.requireNonNull(credentialFeeds.remove(link)).close();
+            }
+        }
+        String trouble = "";
+        for (RegionLink source : sources) {
+            CredentialFeed running =
+                    credentialFeeds.computeIfAbsent(source, link -> new CredentialFeed(regions, link, log).start());
+            trouble = trouble.isEmpty() ? running.trouble() : trouble;
+        }
+        regions.credentialTrouble(trouble);
     }
 
     private void feedFrom(@Nullable RegionLink source) {

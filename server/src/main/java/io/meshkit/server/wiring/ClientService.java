@@ -141,7 +141,8 @@ public final class ClientService {
                                 answers.log(),
                                 answers.barrier(),
                                 config.dataDirectory(),
-                                node.metrics()));
+                                node.metrics(),
+                                this::trustRegions));
         recordDenials();
         reloader.recordIn(
                 replica.self().value(),
@@ -183,7 +184,7 @@ public final class ClientService {
         CapacityMetrics.register(node.metrics(), replica, live);
         reloader.register(node.metrics());
         live.part("log", now -> now.log().level(), Logging::level, Logging::level);
-        Credentials credentials = Credentials.open(node, clients.access(), tokenUses());
+        Credentials credentials = Credentials.open(node, clients.access(), tokenUses(), clients.regionAuthorities());
         Authenticator authenticator = new Authenticator(
                 credentials.providers(),
                 clients.access(),
@@ -223,7 +224,7 @@ public final class ClientService {
         node.closing().add("xDS streams", discovery.xds());
         node.closing().add("streams of probes", probeStreams);
         ExpiredCertificate certificate = new ExpiredCertificate(endpoints::use);
-        node.measure(node.certificates().watch("clients", config.clientTlsFiles(), false, certificate::use));
+        node.measure(node.certificates().watch("clients", config.clientTlsFiles().trusting(clients.regionAuthorities()::addTo), false, certificate::use));
         new SelfChecks(node, clients, answers, steady).start(certificate, lives);
         if (config.tlsReloadIntervalMs() > 0) {
             node.certificates().start(Duration.ofMillis(config.tlsReloadIntervalMs()));
@@ -252,7 +253,13 @@ public final class ClientService {
 
     private ReplicationVerbs replication() {
         return new ReplicationVerbs(
-                clients.regions(), replica, answers.barrier(), answers.log().disk());
+                clients.regions(), replica, answers.barrier(), answers.log().disk(), clients.sharedCredentials());
+    }
+
+    private void trustRegions() {
+        if (clients.regionAuthorities().hasChanged()) {
+            node.certificates().reload();
+        }
     }
 
     private void recordDenials() {

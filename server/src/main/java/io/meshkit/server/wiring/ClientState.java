@@ -1,5 +1,7 @@
 package io.meshkit.server.wiring;
 
+import io.meshkit.server.access.RegionAuthorities;
+import io.meshkit.server.replication.CredentialSource;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.DenialBook;
@@ -45,6 +47,8 @@ public record ClientState(
         Lessor lessor,
         Rebalancer rebalancer,
         Regions regions,
+        CredentialSource sharedCredentials,
+        RegionAuthorities regionAuthorities,
         Discovery discovery,
         ExperimentWatch experiments) {
 
@@ -86,9 +90,11 @@ public record ClientState(
         leaseMetrics.register(lessor::counts);
         Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica, clock);
         Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config), clock);
+        CredentialSource sharedCredentials =
+ new CredentialSource(replica, node.clusterId(), config.bootstrap().issuerCertificate());
         Discovery discovery = new Discovery(replica);
         ExperimentWatch experiments = new ExperimentWatch(replica, node.disturbance(), clock);
-        List.of(livePolicy, access, hub, lessor, rebalancer, regions, discovery, experiments)
+        List.of(livePolicy, access, hub, lessor, rebalancer, regions, sharedCredentials, discovery, experiments)
                 .forEach(part -> entries.tell(part, replica));
         return new ClientState(
                 gate,
@@ -102,6 +108,8 @@ public record ClientState(
                 lessor,
                 rebalancer,
                 regions,
+                sharedCredentials,
+                new RegionAuthorities(replica, clock),
                 discovery,
                 experiments);
     }

@@ -1,5 +1,6 @@
 package io.meshkit.server.wiring;
 
+import io.meshkit.server.access.RegionAuthorities;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.AuthenticationProvider;
 import io.meshkit.server.access.IssuedCertificates;
@@ -26,13 +27,14 @@ import org.jspecify.annotations.Nullable;
  */
 record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwtKeys) {
 
-    static Credentials open(NodeContext node, AccessState access, TokenUses uses) throws ConfigException, IOException {
+    static Credentials open(NodeContext node, AccessState access, TokenUses uses, RegionAuthorities regions) throws ConfigException, IOException {
         Optional<JwtKeys> jwtKeys = jwtKeys(node);
         List<AuthenticationProvider> providers = new ArrayList<>();
         jwtKeys.ifPresent(keys -> providers.add(new JwtProvider(
                 node.live().value("rules for JWTs", now -> jwt(now).rules()), keys, node.clock()::millis)));
         providers.add(new JoinTokenProvider(access));
         providers.add(new TokenProvider(access, uses));
+        providers.add(regions);
         providers.add(new MtlsProvider(issued(node.config().bootstrap(), access), node.clock()));
         return new Credentials(List.copyOf(providers), jwtKeys);
     }

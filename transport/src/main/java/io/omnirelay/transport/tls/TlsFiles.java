@@ -1,5 +1,6 @@
 package io.omnirelay.transport.tls;
 
+import java.util.function.UnaryOperator;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.internal.PemTexts;
@@ -13,13 +14,23 @@ import org.jspecify.annotations.Nullable;
  * The PEM files of a server. Symbolic links are followed at every reading, so that a link which is swapped is seen.
  *
  * @param ca null: no client certificates
+ * @param trusted makes the PEM text of all trusted CAs from that of the file, at every reading
  */
-public record TlsFiles(Path certificate, Path key, @Nullable Path ca, List<Named> named) {
+public record TlsFiles(Path certificate, Path key, @Nullable Path ca, List<Named> named, UnaryOperator<String> trusted) {
     /** An additional certificate. */
     public record Named(Path certificate, Path key) {}
 
     public TlsFiles {
         named = List.copyOf(named);
+    }
+
+    public TlsFiles(Path certificate, Path key, @Nullable Path ca, List<Named> named) {
+        this(certificate, key, ca, named, UnaryOperator.identity());
+    }
+
+    /** The same files, with CAs that come from elsewhere. */
+    public TlsFiles trusting(UnaryOperator<String> trusted) {
+        return new TlsFiles(certificate, key, ca, named, trusted);
     }
 
     /**
@@ -31,6 +42,8 @@ public record TlsFiles(Path certificate, Path key, @Nullable Path ca, List<Named
         for (Named each : named) {
             more.add(PemTexts.ofServer(each.certificate(), each.key(), null));
         }
-        return new ServerTls(PemTexts.ofServer(certificate, key, ca), more);
+        TlsMaterial own = PemTexts.ofServer(certificate, key, ca);
+        String authorities = own.trustedCaPem() == null ? null : trusted.apply(own.trustedCaPem());
+        return new ServerTls(new TlsMaterial(own.certificateChainPem(), own.privateKeyPem(), authorities), more);
     }
 }

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.mesh.clusters;
 
+import io.meshkit.v1.ShareCredentialsRequest;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
@@ -176,6 +177,26 @@ public final class ReplicationCommand {
                 UnfenceWritesRequest.getDefaultInstance(),
                 flags,
                 "The primary accepts writes.");
+    }
+
+    @Command(
+            name = "share-credentials",
+            description = "Makes tokens and workload certificates valid in all regions, so that they survive a failover.",
+            footer = {"", "A revocation in any region then applies to all regions."})
+    int shareCredentials(
+            @Option(names = "--off", description = "Make each credential valid only in the region that issued it.")
+                    boolean off,
+            @Mixin MutationFlags flags) {
+        if (off) {
+            flags.confirm("unshare", "credentials", mesh.streams());
+        }
+        return atPrimary(
+                ReplicationServiceGrpc.getShareCredentialsMethod(),
+                ShareCredentialsRequest.newBuilder().setOff(off).build(),
+                flags,
+                off
+                        ? "Tokens and workload certificates are valid only in the region that issued them."
+                        : "Tokens and workload certificates are shared. The regions copy them within seconds.");
     }
 
     @Command(

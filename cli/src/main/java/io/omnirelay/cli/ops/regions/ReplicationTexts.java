@@ -75,7 +75,7 @@ public final class ReplicationTexts {
                 + (scope.getNamespacesCount() == 0
                         ? ""
                         : " (shards of " + String.join(", ", scope.getNamespacesList()) + ")")
-                + ", in epoch " + epoch.getEpoch() + ".";
+                + ", in epoch " + epoch.getEpoch() + "." + (replication.getCredentialsShared() ? " Credentials are shared." : "");
     }
 
     public static void comparisons(List<RegionComparison> comparisons, Streams streams) {
@@ -99,10 +99,17 @@ public final class ReplicationTexts {
         out.println(String.format(Locale.ROOT, row, "CHECK", "RESULT") + "FOUND");
         for (PreflightCheck check : checks) {
             Prose.beside(
-                    String.format(Locale.ROOT, row, Visible.line(check.getName()), check.getPassed() ? "ok" : "FAILED"),
-                    check.getFound(),
+                    String.format(Locale.ROOT, row, Visible.line(check.getName()), result(check)),
+                    check.getWarning() ? check.getFound() + "; " + check.getHint() : check.getFound(),
                     out);
         }
+    }
+
+    private static String result(PreflightCheck check) {
+        if (!check.getPassed()) {
+            return "FAILED";
+        }
+        return check.getWarning() ? "WARN" : "ok";
     }
 
     /** For the others, 0 would read as up to date. */

@@ -1,0 +1,87 @@
+package io.meshkit.domain.bootstrap;
+
+import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
+import static io.meshkit.domain.records.RevocationKind.REVOCATION;
+
+import com.google.protobuf.Timestamp;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.Revocation;
+import io.meshkit.v1.WorkloadCertificate;
+
+/**
+ * Adds the certificates and revocations of other regions. A revocation names a revision, which means nothing in another
+ * region, so what travels is whether each certificate is revoked.
+ */
+public final class CertificateCopies {
+    private CertificateCopies() {}
+
+    /** Whether the certificate, or the fact that it is revoked, is unknown in this state. */
+    public static boolean isNews(StoreView view, WorkloadCertificate theirs) {
+        WorkloadCertificate known = CERTIFICATE.get(view, CERTIFICATE.ref(theirs.getSerial()));
+        return known == null || (theirs.hasRevokedAt() && REVOCATION.of(view, known) == null);
+    }
+
+    /** Whether the revocation of a batch is unknown in this state, or stricter than the known one. */
+    public static boolean isNews(StoreView view, Revocation theirs) {
+        Revocation known = REVOCATION.get(view, REVOCATION.ofBatch(theirs.getBatchId()));
+        return known == null || (known.getRenewalOnly() && !theirs.getRenewalOnly());
+    }
+
+    /** Stages the revocation of a batch. */
+    public static void copy(CommandContext context, Revocation theirs) {
+        RecordRef<Revocation> ref = REVOCATION.ofBatch(theirs.getBatchId());
+        if (!context.hasChanged(ref)) {
+            put(context, ref, theirs.toBuilder().setId(ref.name()));
+        }
+    }
+
+    /** Stages the certificate, and its revocation if it was revoked in either region. */
+    public static void copy(CommandContext context, WorkloadCertificate theirs) {
+        RecordRef<WorkloadCertificate> ref = CERTIFICATE.ref(theirs.getSerial());
+        RecordRef<Revocation> revocation = REVOCATION.ofSerial(theirs.getSerial());
+        if (context.hasChanged(ref) || context.hasChanged(revocation)) {
+            return;
+        }
+        boolean isRevoked = theirs.hasRevokedAt();
+        if (!CERTIFICATE.exists(context.view(), ref)) {
+            isRevoked |= wasRevokedHere(context.view(), theirs);
+            context.create(ref, theirs.toBuilder().clearRevokedAt().build());
+            Certificates.sweep(context);
+        }
+        if (isRevoked) {
+            put(
+                    context,
+                    revocation,
+                    Revocations.of(context, revocation)
+                            .setSerial(theirs.getSerial())
+                            .setExpiresAt(theirs.getExpiresAt()));
+            Revocations.sweep(context);
+        }
+    }
+
+    /** A region that had not heard of a revocation yet may have renewed a certificate that it covers. */
+    private static boolean wasRevokedHere(StoreView view, WorkloadCertificate theirs) {
+        Revocation ofIdentity = REVOCATION.get(view, REVOCATION.ofSpiffeId(theirs.getSpiffeId()));
+        Revocation ofBatch = REVOCATION.get(view, REVOCATION.ofBatch(theirs.getBatchId()));
+        return REVOCATION.exists(view, REVOCATION.ofSerial(theirs.getSerial()))
+                || (ofIdentity != null && Times.unixMs(joinedAt(theirs)) <= Times.unixMs(ofIdentity.getRevokedAt()))
+                || (ofBatch != null && !ofBatch.getRenewalOnly());
+    }
+
+    static Timestamp joinedAt(WorkloadCertificate certificate) {
+        return certificate.hasJoinedAt() ? certificate.getJoinedAt() : certificate.getIssuedAt();
+    }
+
+    private static void put(CommandContext context, RecordRef<Revocation> ref, Revocation.Builder revocation) {
+        Revocation next = revocation.setUntilRevision(context.nextRevision()).build();
+        Revocation current = REVOCATION.get(context.view(), ref);
+        if (current == null) {
+            context.create(ref, next);
+        } else {
+            context.change(ref, current, next);
+        }
+    }
+}

@@ -1,0 +1,119 @@
+package io.meshkit.domain.replication;
+
+import static io.meshkit.domain.records.BindingKind.BINDING;
+import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
+import static io.meshkit.domain.records.RevocationKind.REVOCATION;
+import static io.meshkit.domain.records.TokenKind.TOKEN;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.BindingKind;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.v1.AccessToken;
+import io.meshkit.v1.Binding;
+import io.meshkit.v1.PreflightCheck;
+import java.util.List;
+import java.util.SortedSet;
+import java.util.TreeSet;
+
+/**
+ * The part of a preflight that names the principals whose credentials the new primary will not accept. It only warns,
+ * because an operator must be able to fail over anyway.
+ */
+record CredentialCheck(CommandContext context, Topology topology, String target) {
+    private static final int NAMES_MAX = 20;
+
+    /** At the primary, which knows the credentials that it has issued. */
+    PreflightCheck planned() {
+        SortedSet<String> losing = new TreeSet<>();
+        for (AccessToken token : visible(TOKEN)) {
+            boolean isLocal = CredentialPages.isShareable(token)
+                    ? !isShared() && Times.unixMs(token.getExpiresAt()) > context.timeMs()
+                    : hasReplicatedBinding(token.getPrincipal());
+            if (isLocal) {
+                losing.add(token.getPrincipal());
+            }
+        }
+        if (!isShared()) {
+            visible(CERTIFICATE).stream()
+                    .filter(each -> !each.hasMember()
+                            && Times.unixMs(each.getExpiresAt()) > context.timeMs()
+                            && REVOCATION.of(context.view(), each) == null)
+                    .forEach(each -> losing.add(each.getSpiffeId()));
+        }
+        return result(losing, "will lose access");
+    }
+
+    /** At the target, which knows the primary's bindings, but its credentials only if they are shared. */
+    PreflightCheck forced() {
+        SortedSet<String> losing = new TreeSet<>();
+        if (isShared()) {
+            return result(losing, "");
+        }
+        if (!ReplicatedScope.covers(topology.record().getScope(), BINDING, "")) {
+            return warning(
+                    "all who use a token or a workload certificate of " + topology.primary() + " will lose access");
+        }
+        for (Binding binding : visible(BINDING)) {
+            String subject = binding.hasPrincipal() ? binding.getPrincipal() : binding.getGroup();
+            if (isOfUsers(binding.getId()) && mayBeIssuedByPrimary(subject)) {
+                losing.add(subject);
+            }
+        }
+        return result(losing, "will lose access if " + topology.primary() + " issued their credentials");
+    }
+
+    private boolean mayBeIssuedByPrimary(String subject) {
+        String own = "spiffe://" + topology.region(topology.primary()).orElseThrow().getQuorumId() + "/";
+        return subject.startsWith("spiffe://")
+                ? subject.startsWith(own) && !subject.startsWith(own + "operator/")
+                : !subject.startsWith("jwt:");
+    }
+
+    private boolean hasReplicatedBinding(String principal) {
+        return Rows.names(context.view(), BindingKind.byPrincipalPrefix(principal)).stream()
+                .anyMatch(this::isOfUsers);
+    }
+
+    private boolean isOfUsers(String binding) {
+        return context.region().covers(BINDING.ref(binding)) && !binding.startsWith(ReplicatedScope.REGION_BINDING);
+    }
+
+    private boolean isShared() {
+        return topology.record().getCredentialsShared();
+    }
+
+    private <T extends Message> List<T> visible(RecordKind<T> kind) {
+        return CredentialCopies.first(
+                context.view(), kind, each -> context.sees(kind.refOf(each), each), Integer.MAX_VALUE);
+    }
+
+    private PreflightCheck result(SortedSet<String> losing, String consequence) {
+        if (!losing.isEmpty()) {
+            String more = losing.size() > NAMES_MAX ? " and " + (losing.size() - NAMES_MAX) + " more" : "";
+            return warning("these principals " + consequence + ": "
+                    + String.join(", ", losing.stream().limit(NAMES_MAX).toList()) + more);
+        }
+        return check(
+                        isShared()
+                                ? "tokens and workload certificates are valid in all regions"
+                                : "found no principal that depends on a credential of " + topology.primary())
+                .build();
+    }
+
+    private PreflightCheck warning(String found) {
+        String remedy = isShared()
+                ? "tokens from an access file are not shared; replace them: omnirelay mesh access tokens issue"
+                : "issue credentials in " + target + ", or make them valid in all regions while the primary runs:"
+                        + " omnirelay mesh replication share-credentials";
+        return check(found).setWarning(true).setHint(remedy).build();
+    }
+
+    private static PreflightCheck.Builder check(String found) {
+        return PreflightCheck.newBuilder().setName("credentials").setPassed(true).setFound(found);
+    }
+}

@@ -1,0 +1,209 @@
+package io.meshkit.domain.replication;
+
+import static io.meshkit.domain.records.BindingKind.BINDING;
+import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
+import static io.meshkit.domain.records.TokenKind.TOKEN;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.bootstrap.CertificateCopies;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.ReplicatedScope;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.RevokedTokens;
+import io.meshkit.domain.records.TokenKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rows.Tokens;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessToken;
+import io.meshkit.v1.CopyCredentialsRequest;
+import io.meshkit.v1.DropCredentialCopiesRequest;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.ShareCredentialsRequest;
+import io.meshkit.v1.SharedCredentials;
+import io.meshkit.v1.SharedCredentials.Authority;
+import io.meshkit.v1.WorkloadCertificate;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Shares tokens and workload certificates between regions. Every region copies from every other one, and only adds: a
+ * credential is valid once any region has issued it, until any region has revoked it. So the result does not depend on
+ * the order of the copies or on which region is the primary, and a region can revoke while it is cut off.
+ */
+public final class CredentialCopies {
+    /** The row exists while there may be copies, and holds the workload CAs of the other regions. */
+    private static final String ROW = "shared-credentials";
+    /** Room for nine regions that each replace their CA several times. */
+    private static final int AUTHORITIES_MAX = 64;
+
+    private CredentialCopies() {}
+
+    public static List<CommandHandler<?>> all() {
+        return List.of(
+                RegionVerb.unchecked(ShareCredentialsRequest.getDefaultInstance(), CredentialCopies::share),
+                RegionVerb.unchecked(CopyCredentialsRequest.getDefaultInstance(), CredentialCopies::copy),
+                RegionVerb.unchecked(
+                        DropCredentialCopiesRequest.getDefaultInstance(), (context, request) -> drop(context)));
+    }
+
+    public static boolean areShared(StoreView view) {
+        return Topology.of(view).record().getCredentialsShared();
+    }
+
+    /** Whether this region may hold copies. */
+    public static boolean exist(StoreView view) {
+        return view.get(Tables.META, key()) != null;
+    }
+
+    /** The workload CAs of other regions, oldest first. */
+    public static List<Authority> authorities(StoreView view) {
+        byte[] row = view.get(Tables.META, key());
+        return row == null
+                ? List.of()
+                : Bytes.parse(SharedCredentials.parser(), row).getAuthoritiesList();
+    }
+
+    /** The part of another region's page that would change this state. */
+    public static SharedCredentials news(StoreView view, SharedCredentials page, long nowMs) {
+        SharedCredentials.Builder news = SharedCredentials.newBuilder();
+        page.getRevokedTokensList().stream()
+                .filter(each -> each.getExpiresAtMs() > nowMs && !RevokedTokens.contains(view, each.getId()))
+                .forEach(news::addRevokedTokens);
+        page.getTokensList().stream()
+                .filter(each -> isNews(view, each.getToken(), nowMs))
+                .forEach(news::addTokens);
+        page.getRevokedBatchesList().stream()
+                .filter(each -> Times.unixMs(each.getExpiresAt()) > nowMs && CertificateCopies.isNews(view, each))
+                .forEach(news::addRevokedBatches);
+        page.getCertificatesList().stream()
+                .filter(each -> isNews(view, each, nowMs))
+                .forEach(news::addCertificates);
+        List<Authority> known = authorities(view);
+        page.getAuthoritiesList().stream()
+                .filter(each -> isForeign(view, each.getQuorumId()) && !known.contains(each))
+                .distinct()
+                .limit(Math.max(0, AUTHORITIES_MAX - known.size()))
+                .forEach(news::addAuthorities);
+        return news.build();
+    }
+
+    private static boolean isNews(StoreView view, AccessToken token, long nowMs) {
+        return Times.unixMs(token.getExpiresAt()) > nowMs
+                && isForeign(view, token.getIssuedByQuorum())
+                && !TOKEN.exists(view, TOKEN.ref(token.getId()))
+                && !RevokedTokens.contains(view, token.getId());
+    }
+
+    private static boolean isNews(StoreView view, WorkloadCertificate certificate, long nowMs) {
+        return Times.unixMs(certificate.getExpiresAt()) > nowMs
+                && !certificate.hasMember()
+                && (isForeign(view, certificate.getIssuedByQuorum())
+                        || CERTIFICATE.exists(view, CERTIFICATE.ref(certificate.getSerial())))
+                && CertificateCopies.isNews(view, certificate);
+    }
+
+    /** A quorum never takes back a credential of its own that it no longer has. */
+    private static boolean isForeign(StoreView view, String quorumId) {
+        return !quorumId.isEmpty() && !Tokens.hasKey(view, quorumId);
+    }
+
+    private static @Nullable ErrorDetail share(CommandContext context, ShareCredentialsRequest request) {
+        ErrorDetail refused = RegionVerb.unlessPrimary(context);
+        if (refused != null) {
+            return refused;
+        }
+        Replication record = Topology.of(context.view()).record();
+        if (!request.getOff() && !ReplicatedScope.covers(record.getScope(), BINDING, "")) {
+            return Errors.precondition(
+                    "bindings are not replicated, so a shared credential would have no rights in other regions",
+                    "let all regions leave, and start the replication again with the kind binding");
+        }
+        context.askAs(request.getOff() ? "RevokeAccess" : "GrantAccess", "");
+        RegionRecords.put(context, record.toBuilder().setCredentialsShared(!request.getOff()));
+        return null;
+    }
+
+    private static @Nullable ErrorDetail copy(CommandContext context, CopyCredentialsRequest request) {
+        StoreView view = context.view();
+        if (!areShared(view)) {
+            return Errors.precondition("credentials are not shared", "omnirelay mesh replication share-credentials");
+        }
+        SharedCredentials news = news(view, request.getCredentials(), context.timeMs());
+        for (SharedCredentials.RevokedToken revoked : news.getRevokedTokensList()) {
+            RevokedTokens.put(context, revoked.getId(), revoked.getExpiresAtMs());
+            AccessToken token = TOKEN.get(view, TOKEN.ref(revoked.getId()));
+            if (token != null && CredentialPages.isShareable(token)) {
+                context.remove(TOKEN.refOf(token), token);
+            }
+        }
+        for (SharedCredentials.Token each : news.getTokensList()) {
+            if (isNews(view, each.getToken(), context.timeMs())) {
+                context.create(TOKEN.refOf(each.getToken()), each.getToken());
+                TokenKind.putSecret(context, each.getToken().getId(), each.getSecretSha256());
+            }
+        }
+        news.getRevokedBatchesList().forEach(each -> CertificateCopies.copy(context, each));
+        news.getCertificatesList().forEach(each -> CertificateCopies.copy(context, each));
+        context.putMeta(
+                key(),
+                SharedCredentials.newBuilder()
+                        .addAllAuthorities(authorities(view))
+                        .addAllAuthorities(news.getAuthoritiesList())
+                        .build());
+        if (news.getAuthoritiesCount() > 0) {
+            context.event();
+        }
+        return null;
+    }
+
+    /** Revocations stay, so that turning sharing on again does not undo them. */
+    private static @Nullable ErrorDetail drop(CommandContext context) {
+        if (areShared(context.view())) {
+            return Errors.precondition("credentials are shared again", "nothing has to be done");
+        }
+        int dropped = drop(context, TOKEN, AccessToken::getIssuedByQuorum)
+                + drop(context, CERTIFICATE, WorkloadCertificate::getIssuedByQuorum);
+        if (dropped == 0) {
+            context.putMeta(key(), null);
+        }
+        return null;
+    }
+
+    private static <T extends Message> int drop(CommandContext context, RecordKind<T> kind, Function<T, String> issuer) {
+        List<T> copies = first(
+                context.view(), kind, each -> !issuer.apply(each).isEmpty(), CredentialPages.ENTRIES_MAX);
+        copies.forEach(copy -> context.remove(kind.refOf(copy), copy));
+        return copies.size();
+    }
+
+    /** The first records of the kind that meet the condition. */
+    static <T extends Message> List<T> first(StoreView view, RecordKind<T> kind, Predicate<T> condition, int limit) {
+        List<T> found = new ArrayList<>();
+        byte[] prefix = {(byte) kind.tag()};
+        try (Cursor rows = view.scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
+            while (found.size() < limit && rows.next()) {
+                T record = Bytes.parse(kind.parser(), rows.value());
+                if (condition.test(record)) {
+                    found.add(record);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static byte[] key() {
+        return ROW.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,140 @@
+package io.meshkit.domain.replication;
+
+import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
+import static io.meshkit.domain.records.RevocationKind.REVOCATION;
+import static io.meshkit.domain.records.TokenKind.TOKEN;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.records.RevokedTokens;
+import io.meshkit.domain.records.TokenKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.Table;
+import io.meshkit.v1.AccessToken;
+import io.meshkit.v1.ListSharedCredentialsRequest;
+import io.meshkit.v1.ListSharedCredentialsResponse;
+import io.meshkit.v1.Revocation;
+import io.meshkit.v1.SharedCredentials;
+import io.meshkit.v1.StateRow;
+import io.meshkit.v1.WorkloadCertificate;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Lists the credentials and revocations that this region shares with the others. Pure. Thread: any number. */
+public final class CredentialPages {
+    /** A page becomes one command in the other region, so it is limited in entries and in bytes. */
+    static final int ENTRIES_MAX = 100;
+
+    private static final int BYTES_MAX = 64 * 1024;
+
+    private final StoreView view;
+    private final String quorumId;
+    /** Certificates that were stored up to this revision are left out. */
+    private final long listedRevision;
+
+    private final SharedCredentials.Builder page = SharedCredentials.newBuilder();
+    private int entries;
+    private int bytes;
+
+    private record Section(Table table, byte[] prefix, Consumer<byte[]> reader) {}
+
+    private CredentialPages(StoreView view, String quorumId, long sinceRevision) {
+        StateRow state = StateRows.read(view);
+        this.view = view;
+        this.quorumId = quorumId;
+        // A revocation changes no certificate record, so after any change of access all of them are listed.
+        boolean isKnown = state.getAccessRevision() <= sinceRevision && sinceRevision <= state.getRevision();
+        this.listedRevision = isKnown ? sinceRevision : 0;
+    }
+
+    /** Tokens from an access file never expire. They stay local, so that no other region can lock a region out. */
+    static boolean isShareable(AccessToken token) {
+        return token.hasExpiresAt();
+    }
+
+    /** A key consists of the number of a section and the key of a row in it. */
+    public static ListSharedCredentialsResponse.Builder list(
+            StoreView view, String quorumId, ListSharedCredentialsRequest request) {
+        CredentialPages pages = new CredentialPages(view, quorumId, request.getSinceRevision());
+        ByteString nextKey = pages.fill(request.getFromKey());
+        return ListSharedCredentialsResponse.newBuilder()
+                .setNextKey(nextKey)
+                .setCredentials(pages.page)
+                .setRevision(StateRows.read(view).getRevision());
+    }
+
+    private ByteString fill(ByteString fromKey) {
+        List<Section> sections = List.of(
+                new Section(Tables.META, RevokedTokens.prefix(), this::revokedToken),
+                new Section(Tables.RECORDS, new byte[] {(byte) REVOCATION.tag()}, this::revocation),
+                new Section(Tables.RECORDS, new byte[] {(byte) TOKEN.tag()}, this::token),
+                new Section(Tables.RECORDS, new byte[] {(byte) CERTIFICATE.tag()}, this::certificate));
+        int first = fromKey.isEmpty() ? 0 : Byte.toUnsignedInt(fromKey.byteAt(0));
+        for (int i = first; i < sections.size(); i++) {
+            Section section = sections.get(i);
+            ByteString prefix = ByteString.copyFrom(section.prefix());
+            ByteString from = i == first && !fromKey.isEmpty() ? prefix.concat(fromKey.substring(1)) : prefix;
+            try (Cursor rows = view.scan(section.table(), from.toByteArray(), Keys.prefixEnd(section.prefix()))) {
+                while (rows.next()) {
+                    if (entries >= ENTRIES_MAX || bytes >= BYTES_MAX) {
+                        return ByteString.copyFrom(new byte[] {(byte) i})
+                                .concat(ByteString.copyFrom(rows.key()).substring(prefix.size()));
+                    }
+                    section.reader().accept(rows.value());
+                }
+            }
+        }
+        return ByteString.EMPTY;
+    }
+
+    private void revokedToken(byte[] row) {
+        page.addRevokedTokens(counted(Bytes.parse(SharedCredentials.RevokedToken.parser(), row)));
+    }
+
+    private void revocation(byte[] row) {
+        Revocation revocation = Bytes.parse(Revocation.parser(), row);
+        if (revocation.hasBatchId()) {
+            page.addRevokedBatches(counted(revocation));
+        }
+    }
+
+    private void token(byte[] row) {
+        AccessToken token = Bytes.parse(AccessToken.parser(), row);
+        ByteString secret = TokenKind.secret(view, token.getId());
+        if (secret != null && isShareable(token)) {
+            page.addTokens(counted(SharedCredentials.Token.newBuilder()
+                    .setToken(token.toBuilder().setIssuedByQuorum(issuer(token.getIssuedByQuorum())))
+                    .setSecretSha256(secret)
+                    .build()));
+        }
+    }
+
+    private void certificate(byte[] row) {
+        WorkloadCertificate certificate = Bytes.parse(WorkloadCertificate.parser(), row);
+        if (certificate.hasMember() || certificate.getMeta().getCreateRevision() <= listedRevision) {
+            return;
+        }
+        WorkloadCertificate.Builder shared =
+                certificate.toBuilder().setIssuedByQuorum(issuer(certificate.getIssuedByQuorum()));
+        Revocation revocation = REVOCATION.of(view, certificate);
+        if (revocation != null) {
+            shared.setRevokedAt(revocation.getRevokedAt());
+        }
+        page.addCertificates(counted(shared.build()));
+    }
+
+    private String issuer(String stored) {
+        return stored.isEmpty() ? quorumId : stored;
+    }
+
+    private <T extends Message> T counted(T entry) {
+        entries++;
+        bytes += entry.getSerializedSize();
+        return entry;
+    }
+}

@@ -1,0 +1,126 @@
+package io.meshkit.server.access;
+
+import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
+
+import java.time.InstantSource;
+import com.google.common.collect.MapMaker;
+import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.replication.CredentialCopies;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.raft.Replica;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.SharedCredentials.Authority;
+import io.meshkit.v1.WorkloadCertificate;
+import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.Pem;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArraySet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The workload CAs of other regions. The client ports trust them while credentials are shared. Every node of those
+ * regions has such a CA's key, so its signature alone proves nothing: this provider refuses a certificate unless the
+ * registry has recorded it with the same SPIFFE id and key. It accepts nobody itself, and must come before
+ * {@link MtlsProvider}. Thread: any number.
+ */
+public final class RegionAuthorities implements AuthenticationProvider {
+    private static final Logger LOG = LoggerFactory.getLogger(RegionAuthorities.class);
+
+    private final Replica replica;
+    private final InstantSource clock;
+    /** Never shrinks, because a connection outlives the trust with which it began. */
+    private final Set<X509Certificate> everTrusted = new CopyOnWriteArraySet<>();
+    /** Whether a connection's chain leads to one of them. */
+    private final Map<X509Certificate, Boolean> foreign = new MapMaker().weakKeys().makeMap();
+
+    private volatile List<Authority> offered = List.of();
+
+    public RegionAuthorities(Replica replica, InstantSource clock) {
+        this.clock = clock;
+        this.replica = replica;
+    }
+
+    /** Adds the CAs to the PEM text of {@code tls.client.ca}. */
+    public String addTo(String configuredPem) {
+        List<Authority> stored = stored();
+        StringBuilder all = new StringBuilder(configuredPem);
+        for (Authority each : stored) {
+            try {
+                X509Certificate authority = (X509Certificate) CertificateFactory.getInstance("X.509")
+                        .generateCertificate(each.getCertificate().newInput());
+                boolean hasExpired = authority.getNotAfter().toInstant().isBefore(clock.instant());
+ if (!hasExpired && !Pem.certificates(configuredPem).contains(authority)) {
+                    everTrusted.add(authority);
+                    all.append('\n').append(Pem.encode(authority));
+                }
+            } catch (CertificateException e) {
+                LOG.warn("ignoring a workload CA of quorum {}: {}", each.getQuorumId(), e.getMessage());
+            }
+        }
+        offered = stored;
+        return all.toString();
+    }
+
+    /** Whether the stored CAs differ from those that {@link #addTo} last added. */
+    public boolean hasChanged() {
+        return !stored().equals(offered);
+    }
+
+    private List<Authority> stored() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return CredentialCopies.authorities(view);
+        }
+    }
+
+    @Override
+    public Optional<Caller> authenticate(Presented presented) throws RefusedException {
+        PeerIdentity shown = presented.certificate();
+        if (shown != null
+                && !everTrusted.isEmpty()
+                && foreign.computeIfAbsent(
+                        shown.certificate(), any -> presented.chain().stream().anyMatch(this::isForeign))
+                && !isRecorded(shown)) {
+            throw new RefusedException(
+                    "the certificate is from the workload CA of another region, and this region has no record of it",
+                    "if it was issued just now, try again; omnirelay mesh replication status shows whether"
+                            + " credentials are shared");
+        }
+        return Optional.empty();
+    }
+
+    private boolean isForeign(Certificate certificate) {
+        return everTrusted.stream().anyMatch(authority -> {
+            try {
+                if (!certificate.getPublicKey().equals(authority.getPublicKey())) {
+                    certificate.verify(authority.getPublicKey());
+                }
+                return true;
+            } catch (GeneralSecurityException e) {
+                return false;
+            }
+        });
+    }
+
+    private boolean isRecorded(PeerIdentity shown) {
+        X509Certificate certificate = shown.certificate();
+        try (StoreSnapshot view = replica.snapshot()) {
+            WorkloadCertificate record = CERTIFICATE.get(view, CERTIFICATE.ref(certificate.getSerialNumber().toString(16)));
+            return record != null
+                    && !record.hasMember()
+                    && shown.spiffeId().equals(Optional.of(record.getSpiffeId()))
+                    && MessageDigest.isEqual(
+                            record.getPublicKeySha256().toByteArray(),
+                            Bytes.sha256().digest(certificate.getPublicKey().getEncoded()));
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.meshkit.server.replication;
+
+import com.google.protobuf.ByteString;
+import io.meshkit.client.CallSettings;
+import io.meshkit.domain.replication.CredentialCopies;
+import io.meshkit.server.verbs.leader.LeaderLog;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.CopyCredentialsRequest;
+import io.meshkit.v1.ListSharedCredentialsRequest;
+import io.meshkit.v1.ListSharedCredentialsResponse;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.SharedCredentials;
+import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Copies the shared credentials of one other region every second, while this node leads. Thread: its own. */
+final class CredentialFeed implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CredentialFeed.class);
+    private static final long EVERY_MS = 1_000;
+    private static final Duration PAGE = Duration.ofSeconds(10);
+    /** Regions learn at slightly different times that sharing is on, so the first failures are not reported. */
+    private static final int FAILURES_TOLERATED = 3;
+
+    private final Regions regions;
+    private final RegionLink source;
+    private final LeaderLog log;
+    private final Thread thread;
+    private volatile boolean closed;
+    private volatile String trouble = "";
+    private long sinceRevision;
+
+    CredentialFeed(Regions regions, RegionLink source, LeaderLog log) {
+        this.regions = regions;
+        this.source = source;
+        this.log = log;
+        this.thread = Thread.ofPlatform()
+                .name("credentials-" + source.region().getName())
+                .daemon()
+                .unstarted(this::run);
+    }
+
+    CredentialFeed start() {
+        thread.start();
+        return this;
+    }
+
+    /** Why nothing can be copied although the region answers; otherwise empty. */
+    String trouble() {
+        return source.answer().status().getReachable() ? trouble : "";
+    }
+
+    private void run() {
+        int failures = 0;
+        while (!closed) {
+            try {
+                if (source.answer().status().getReachable()) {
+                    copyAll();
+                }
+                failures = 0;
+                trouble = "";
+            } catch (RuntimeException e) {
+                if (!closed && ++failures == FAILURES_TOLERATED + 1) {
+                    trouble = regions.name() + " cannot copy the credentials of "
+                            + source.region().getName() + ": " + RegionLink.describe(e);
+                    LOG.warn("{}; will retry", trouble);
+                }
+            }
+            try {
+                Thread.sleep(EVERY_MS);
+            } catch (InterruptedException e) {
+                return;
+            }
+        }
+    }
+
+    private void copyAll() {
+        ListSharedCredentialsResponse page = copyPage(ByteString.EMPTY);
+        // Whatever changes behind the current page is after this revision, so the next round finds it.
+        long revision = page.getRevision();
+        while (!page.getNextKey().isEmpty() && !closed) {
+            page = copyPage(page.getNextKey());
+        }
+        sinceRevision = revision;
+    }
+
+    private ListSharedCredentialsResponse copyPage(ByteString fromKey) {
+        ListSharedCredentialsResponse page = source.client()
+                .exchange(
+                        ReplicationServiceGrpc.getListSharedCredentialsMethod(),
+                        ListSharedCredentialsRequest.newBuilder()
+                                .setSinceRevision(sinceRevision)
+                                .setFromKey(fromKey)
+                                .build(),
+                        CallSettings.DEFAULT.withDeadline(PAGE))
+                .response();
+        SharedCredentials news;
+        try (StoreSnapshot view = log.replica().snapshot()) {
+            news = CredentialCopies.news(view, page.getCredentials(), regions.nowMs());
+        }
+        if (news.getSerializedSize() > 0) {
+            Replicator.propose(log, CopyCredentialsRequest.newBuilder().setCredentials(news).build());
+            regions.signal();
+        }
+        return page;
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,100 @@
+package io.meshkit.server.replication;
+
+import com.google.protobuf.ByteString;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.records.CertificateKind;
+import io.meshkit.domain.records.RevocationKind;
+import io.meshkit.domain.records.TokenKind;
+import io.meshkit.domain.replication.CredentialCopies;
+import io.meshkit.domain.replication.CredentialPages;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.raft.Replica;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ListSharedCredentialsRequest;
+import io.meshkit.v1.ListSharedCredentialsResponse;
+import io.meshkit.v1.SharedCredentials.Authority;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.internal.PemTexts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Answers the other regions when they ask for shared credentials. Thread: any number. */
+public final class CredentialSource implements ApplyListener {
+    private static final List<String> KINDS =
+            List.of(TokenKind.TOKEN.name(), CertificateKind.CERTIFICATE.name(), RevocationKind.REVOCATION.name());
+
+    private final Replica replica;
+    private final String quorumId;
+    private final @Nullable Path workloadCa;
+    /** No credential has changed after this revision, so a caller that has seen it needs no scan. */
+    private final AtomicLong changedRevision = new AtomicLong();
+
+    /** @param workloadCa the file of {@code bootstrap.issuer.certificate}; null if this node has none */
+    public CredentialSource(Replica replica, String quorumId, @Nullable Path workloadCa) {
+        this.replica = replica;
+        this.quorumId = quorumId;
+        this.workloadCa = workloadCa;
+    }
+
+    @Override
+    public void applied(long index, Applied applied) {
+        for (AuditEntry entry : applied.entries()) {
+            if (entry.getChangesList().stream().anyMatch(change -> KINDS.contains(change.getKind()))) {
+                changedRevision.accumulateAndGet(entry.getRevision(), Math::max);
+            }
+        }
+    }
+
+    @Override
+    public void replaced(long index) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            changedRevision.accumulateAndGet(StateMeta.revision(view), Math::max);
+        }
+    }
+
+    ListSharedCredentialsResponse list(ListSharedCredentialsRequest request) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            if (!CredentialCopies.areShared(view)) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "this region does not share credentials",
+                        "if sharing was turned on just now, wait until the change has been replicated");
+            }
+            long since = request.getSinceRevision();
+            boolean isUnchanged = since > 0
+                    && request.getFromKey().isEmpty()
+                    && changedRevision.get() <= since
+                    && since <= StateMeta.revision(view);
+            ListSharedCredentialsResponse.Builder page = isUnchanged
+                    ? ListSharedCredentialsResponse.newBuilder().setRevision(since)
+                    : CredentialPages.list(view, quorumId, request);
+            if (request.getFromKey().isEmpty()) {
+                page.getCredentialsBuilder().addAllAuthorities(own()).addAllAuthorities(CredentialCopies.authorities(view));
+            }
+            return page.build();
+        }
+    }
+
+    /** An unreadable file must not hold up revocations. The node reports it when it has to issue a certificate. */
+    private List<Authority> own() {
+        try {
+            return workloadCa == null
+                    ? List.of()
+                    : List.of(Authority.newBuilder()
+                            .setQuorumId(quorumId)
+                            .setCertificate(ByteString.copyFrom(
+                                    Pem.certificates(PemTexts.read(workloadCa)).getFirst().getEncoded()))
+                            .build());
+        } catch (IOException | CertificateException e) {
+            return List.of();
+        }
+    }
+}
