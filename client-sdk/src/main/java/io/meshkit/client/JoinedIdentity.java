@@ -1,5 +1,7 @@
 package io.meshkit.client;
 
+import io.meshkit.v1.NodeEndpoint;
+import java.nio.file.Files;
 import io.meshkit.v1.JoinResponse;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
@@ -20,11 +22,17 @@ public record JoinedIdentity(KeyPair keys, JoinResponse answer) {
     public static final String SERVER_TRUST_FILE = "ca.pem";
     public static final String WORKLOAD_TRUST_FILE = "workload-ca.pem";
     public static final String CONTEXT_FILE = "client.yaml";
+    /** A context with the nodes of all regions, for renewals while the region of the join is down. */
+    static final String REGIONS_FILE = "regions.yaml";
 
     /** A context that names the files which {@link #writeTo} makes there. */
     public ClientContext context(Path directory) {
+        return context(directory, answer.getEndpointsList());
+    }
+
+    private ClientContext context(Path directory, List<NodeEndpoint> nodes) {
         Path absolute = directory.toAbsolutePath().normalize();
-        List<Endpoint> endpoints = answer.getEndpointsList().stream()
+        List<Endpoint> endpoints = nodes.stream()
                 .map(each -> new Endpoint(each.getNode(), each.getHost(), each.getHttpsPort(), each.getGrpcPort()))
                 .toList();
         return new ClientContext(
@@ -49,9 +57,22 @@ public record JoinedIdentity(KeyPair keys, JoinResponse answer) {
         SecretFiles.write(directory.resolve(CERTIFICATE_FILE), answer.getCertificateChain());
         SecretFiles.write(directory.resolve(SERVER_TRUST_FILE), answer.getServerTrust());
         SecretFiles.write(directory.resolve(WORKLOAD_TRUST_FILE), answer.getWorkloadTrust());
+        writeRegions(directory);
         SecretFiles.write(
                 directory.resolve(CONTEXT_FILE),
                 context(directory).toYaml(directory.toAbsolutePath().normalize()));
+    }
+
+    void writeRegions(Path directory) throws IOException {
+        Path file = directory.resolve(REGIONS_FILE);
+        if (answer.getRegionEndpointsCount() == 0) {
+            Files.deleteIfExists(file);
+        } else {
+            SecretFiles.write(
+                    file,
+                    context(directory, answer.getRegionEndpointsList())
+                            .toYaml(directory.toAbsolutePath().normalize()));
+        }
     }
 
     /** Omits the private key. */

@@ -1,5 +1,6 @@
 package io.meshkit.client;
 
+import java.util.List;
 import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
@@ -85,7 +86,7 @@ public final class Renewer {
         requireOwn(context.key(), JoinedIdentity.KEY_FILE);
         String serial = certificate().getSerialNumber().toString(16);
         KeyPair keys = Pkcs10.newKeys();
-        JoinedIdentity renewed = new JoinedIdentity(keys, ask(context, request(context, serial, keys, lifetime)));
+        JoinedIdentity renewed = new JoinedIdentity(keys, askAnyRegion(context, request(context, serial, keys, lifetime)));
         write(serial, renewed);
         return renewed;
     }
@@ -113,6 +114,40 @@ public final class Renewer {
             return request.build();
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("a new key cannot sign", e);
+        }
+    }
+
+    /** If no other region renews the certificate either, the failure of its own region is the one to report. */
+    private JoinResponse askAnyRegion(ClientContext context, RenewCertificateRequest request) {
+        try {
+            return ask(context, request);
+        } catch (RegistryException own) {
+            Path regions = directory.resolve(JoinedIdentity.REGIONS_FILE);
+            if (!Joiner.mayBeOtherElsewhere(own) || !Files.exists(regions)) {
+                throw own;
+            }
+            for (Endpoint node : ClientContext.load(regions).endpoints()) {
+                if (context.endpoints().stream()
+                        .anyMatch(asked -> asked.host().equals(node.host()) && asked.grpcPort() == node.grpcPort())) {
+                    continue;
+                }
+                try {
+                    return ask(
+                            new ClientContext(
+                                    context.name(),
+                                    context.clusterId(),
+                                    List.of(node),
+                                    context.ca(),
+                                    context.certificate(),
+                                    context.key(),
+                                    null,
+                                    context.transport()),
+                            request);
+                } catch (RegistryException other) {
+                    own.addSuppressed(other);
+                }
+            }
+            throw own;
         }
     }
 
@@ -147,5 +182,6 @@ public final class Renewer {
                         answer.getCertificateChain());
         SecretFiles.write(directory.resolve(JoinedIdentity.SERVER_TRUST_FILE), answer.getServerTrust());
         SecretFiles.write(directory.resolve(JoinedIdentity.WORKLOAD_TRUST_FILE), answer.getWorkloadTrust());
+        renewed.writeRegions(directory);
     }
 }

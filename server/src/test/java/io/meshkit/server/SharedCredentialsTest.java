@@ -146,6 +146,7 @@ class SharedCredentialsTest {
         Await.every(50).until(() -> !accepts(us, revokedInEu) && !accepts(eu, revokedInUs));
         Await.every(50).until(() -> accepts(eu, good) && !accepts(us, stolen));
         assertThat(accepts(eu, stolen) || accepts(eu, revokedInEu) || accepts(us, revokedInUs)).isFalse();
+        assertThat(Pem.certificates(Files.readString(good.resolve(JoinedIdentity.WORKLOAD_TRUST_FILE)))).hasSize(2);
         us.node.close();
         new Renewer(good).renew(null);
         assertThat(accepts(eu, good) && accepts(eu, kept)).isTrue();
@@ -209,7 +210,7 @@ class SharedCredentialsTest {
     private Path join(String name) throws IOException {
         String ticket = eu.client
                 .bootstrap()
-                .issueToken(IssueJoinTokenRequest.newBuilder().setRole("gateway").build())
+                .issueToken(IssueJoinTokenRequest.newBuilder().setRole("gateway").setSpiffeId(id(name)).build())
                 .getSecret();
         Path files = directory.resolve(name);
         new Joiner(List.of(eu.endpoint()))

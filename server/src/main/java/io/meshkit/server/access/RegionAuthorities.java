@@ -2,6 +2,8 @@ package io.meshkit.server.access;
 
 import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
 
+import io.omnirelay.transport.tls.PemMaterial;
+import java.util.ArrayList;
 import java.time.InstantSource;
 import com.google.common.collect.MapMaker;
 import io.meshkit.domain.kernel.Caller;
@@ -54,21 +56,30 @@ public final class RegionAuthorities implements AuthenticationProvider {
     public String addTo(String configuredPem) {
         List<Authority> stored = stored();
         StringBuilder all = new StringBuilder(configuredPem);
-        for (Authority each : stored) {
-            try {
-                X509Certificate authority = (X509Certificate) CertificateFactory.getInstance("X.509")
-                        .generateCertificate(each.getCertificate().newInput());
-                boolean hasExpired = authority.getNotAfter().toInstant().isBefore(clock.instant());
- if (!hasExpired && !Pem.certificates(configuredPem).contains(authority)) {
-                    everTrusted.add(authority);
-                    all.append('\n').append(Pem.encode(authority));
-                }
-            } catch (CertificateException e) {
-                LOG.warn("ignoring a workload CA of quorum {}: {}", each.getQuorumId(), e.getMessage());
+        for (X509Certificate authority : certificates(stored)) {
+            boolean hasExpired = authority.getNotAfter().toInstant().isBefore(clock.instant());
+            // A CA that the operator has configured needs no record of its certificates.
+            if (!hasExpired && !List.of(PemMaterial.certificates(configuredPem)).contains(authority)) {
+                everTrusted.add(authority);
+                all.append('\n').append(Pem.encode(authority));
             }
         }
         offered = stored;
         return all.toString();
+    }
+
+    /** Parses stored CAs, and leaves out any that is damaged. */
+    public static List<X509Certificate> certificates(List<Authority> stored) {
+        List<X509Certificate> parsed = new ArrayList<>();
+        for (Authority each : stored) {
+            try {
+                parsed.add((X509Certificate) CertificateFactory.getInstance("X.509")
+                        .generateCertificate(each.getCertificate().newInput()));
+            } catch (CertificateException e) {
+                LOG.warn("ignoring a workload CA of quorum {}: {}", each.getQuorumId(), e.getMessage());
+            }
+        }
+        return parsed;
     }
 
     /** Whether the stored CAs differ from those that {@link #addTo} last added. */

@@ -1,5 +1,10 @@
 package io.meshkit.server.replication;
 
+import io.meshkit.server.access.RegionAuthorities;
+import java.security.cert.X509Certificate;
+import io.meshkit.domain.kernel.Topology;
+import io.meshkit.v1.Region;
+import io.meshkit.v1.JoinResponse;
 import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
@@ -26,7 +31,7 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** Answers the other regions when they ask for shared credentials. Thread: any number. */
+/** Tells other regions and workloads what they need to know about shared credentials. Thread: any number. */
 public final class CredentialSource implements ApplyListener {
     private static final List<String> KINDS =
             List.of(TokenKind.TOKEN.name(), CertificateKind.CERTIFICATE.name(), RevocationKind.REVOCATION.name());
@@ -81,6 +86,28 @@ public final class CredentialSource implements ApplyListener {
             }
             return page.build();
         }
+    }
+
+    /** Tells a workload where else it can renew, and which other CAs may sign the certificates of its peers. */
+    JoinResponse withRegions(JoinResponse response) {
+        if (response.getWorkloadTrust().isEmpty()) {
+            return response;
+        }
+        JoinResponse.Builder complete = response.toBuilder();
+        try (StoreSnapshot view = replica.snapshot()) {
+            for (Region region : Topology.of(view).record().getRegionsList()) {
+                region.getNodesList()
+                        .forEach(node -> complete.addRegionEndpointsBuilder()
+                                .setNode(region.getName() + "." + node.getNode())
+                                .setHost(node.getHost())
+                                .setHttpsPort(node.getHttpsPort())
+                                .setGrpcPort(node.getGrpcPort()));
+            }
+            for (X509Certificate authority : RegionAuthorities.certificates(CredentialCopies.authorities(view))) {
+                complete.setWorkloadTrust(complete.getWorkloadTrust().stripTrailing() + "\n" + Pem.encode(authority));
+            }
+        }
+        return complete.build();
     }
 
     /** An unreadable file must not hold up revocations. The node reports it when it has to issue a certificate. */

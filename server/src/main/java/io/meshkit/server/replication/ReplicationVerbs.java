@@ -1,5 +1,8 @@
 package io.meshkit.server.replication;
 
+import io.meshkit.v1.RenewCertificateRequest;
+import io.meshkit.v1.JoinResponse;
+import io.meshkit.v1.JoinRequest;
 import io.meshkit.domain.records.CertificateKind;
 import io.meshkit.domain.rows.Rows;
 import io.meshkit.v1.ListSharedCredentialsResponse;
@@ -56,7 +59,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                         (request, principal, deadline) -> verify((VerifyReplicationRequest) request, deadline));
     }
 
-    /** The minters of the other RPCs, and the one that adds to a promotion what its preflight needs. */
+    /** The minters of the other RPCs, with what regions add to promotions, joins, renewals and revocations. */
     public Map<String, Minting.Minter> with(Map<String, Minting.Minter> minters) {
         Map<String, Minting.Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(PromoteRegionRequest.getDefaultInstance()), (request, principal) -> {
@@ -74,6 +77,13 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                 (name, own) -> (request, principal) -> hasCertificates(((RevokeCertificatesRequest) request).getSpiffeId())
                         ? new Minting.Minted(request, UnaryOperator.identity())
                         : own.mint(request, principal));
+        for (Message rpc : List.<Message>of(JoinRequest.getDefaultInstance(), RenewCertificateRequest.getDefaultInstance())) {
+            all.computeIfPresent(NodeVerbs.name(rpc), (name, own) -> (request, principal) -> {
+                Minting.Minted minted = own.mint(request, principal);
+                return new Minting.Minted(
+                        minted.request(), response -> credentials.withRegions((JoinResponse) minted.completion().apply(response)));
+            });
+        }
         return all;
     }
 
