@@ -62,6 +62,7 @@ class RegionsIT {
     void regions_failOver_andComeBack() throws Exception {
         start();
         refuseBadInput();
+        shareCredentials();
         failOverAsPlanned();
         loseThePrimary();
         comeBack();
@@ -111,6 +112,17 @@ class RegionsIT {
         typed(0, "mesh replication fence --yes" + AT_US);
         assertThat(typed(1, "mesh replication status")).contains("writes are fenced");
         typed(0, "mesh replication unfence");
+    }
+
+    private void shareCredentials() throws Exception {
+        String preflight = "mesh clusters promote us --dry-run" + WHY;
+        typed(0, "mesh access tokens issue --principal billing");
+        assertThat(typed(0, preflight)).containsPattern("credentials +WARN").contains("billing");
+
+        typed(0, "mesh replication share-credentials");
+
+        until("mesh access tokens list" + AT_US, "billing");
+        assertThat(typed(0, preflight)).containsPattern("credentials +ok");
     }
 
     private void failOverAsPlanned() throws Exception {

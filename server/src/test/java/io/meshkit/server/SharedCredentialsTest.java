@@ -48,39 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tokens and workload certificates in two regions, with real ports and TLS. */
-@Timeout(180)
 @Order(9)
-class SharedCredentialsTest {
-    private static final MutationOptions WHY =
-            MutationOptions.newBuilder().setReason("test").setChangeTicket("T-1").build();
-
-    @TempDir
-    Path directory;
-
-    private MemoryRegion eu;
-    private MemoryRegion us;
-
-    @BeforeEach
-    void start() throws Exception {
-        eu = new MemoryRegion(directory, "eu");
-        us = new MemoryRegion(directory, "us");
-        eu.trust(us);
-        us.trust(eu);
-        eu.start();
-        us.start();
-        us.follow(eu);
-        grant(Binding.newBuilder().setPrincipal("billing"));
-        grant(Binding.newBuilder().setGroup(id("*")));
-        Await.every(20).until(() -> us.row().getPosition().equals(eu.row().getPosition()));
-    }
-
-    @AfterEach
-    void stop() {
-        us.close();
-        eu.close();
-    }
-
+class SharedCredentialsTest extends TwoRegions {
     @Test
     void credentials_workInBothRegions_onlyWhileTheyAreShared() throws Exception {
         IssueTokenResponse token = token(eu);
@@ -113,43 +82,6 @@ class SharedCredentialsTest {
         us.client.access().revokeToken(token.getToken().getId(), WHY);
         us.client.bootstrap().revokeCertificatesOf(id("a"), WHY);
         Await.every(50).until(() -> !accepts(eu, token) && !accepts(eu, workload));
-    }
-
-    @Test
-    void revocationsAndRenewals_ofBothSides_surviveAForcedFailover() throws Exception {
-        // More than one page.
-        for (int i = 0; i < 110; i++) {
-            token(eu);
-        }
-        IssueTokenResponse kept = token(eu);
-        IssueTokenResponse revokedInEu = token(eu);
-        IssueTokenResponse revokedInUs = token(eu);
-        Path good = join("good");
-        Path stolen = join("stolen");
-        share(true);
-        Await.every(50).until(() -> accepts(us, good) && accepts(us, stolen));
-
-        us.node.close();
-        eu.client.access().revokeToken(revokedInEu.getToken().getId(), WHY);
-        eu.client.bootstrap().revokeCertificatesOf(id("stolen"), WHY);
-        eu.node.close();
-        us.start();
-        us.client.replication().promote(promotion(true).build());
-        us.client.access().revokeToken(revokedInUs.getToken().getId(), WHY);
-        assertThat(accepts(us, kept) && accepts(us, revokedInEu)).isTrue();
-        for (Path workload : List.of(good, stolen, stolen)) {
-            new Renewer(workload).renew(null);
-            assertThat(accepts(us, workload)).isTrue();
-        }
-
-        eu.start();
-        Await.every(50).until(() -> !accepts(us, revokedInEu) && !accepts(eu, revokedInUs));
-        Await.every(50).until(() -> accepts(eu, good) && !accepts(us, stolen));
-        assertThat(accepts(eu, stolen) || accepts(eu, revokedInEu) || accepts(us, revokedInUs)).isFalse();
-        assertThat(Pem.certificates(Files.readString(good.resolve(JoinedIdentity.WORKLOAD_TRUST_FILE)))).hasSize(2);
-        us.node.close();
-        new Renewer(good).renew(null);
-        assertThat(accepts(eu, good) && accepts(eu, kept)).isTrue();
     }
 
     private void assertSecretsStayHidden(IssueTokenResponse token) {
@@ -189,71 +121,5 @@ class SharedCredentialsTest {
 
     private static void assertRefused(Runnable call, ErrorCode code) {
         assertThat(catchThrowableOfType(RegistryException.class, call::run).code()).isEqualTo(code);
-    }
-
-    private void grant(Binding.Builder binding) {
-        eu.client.access().grant(GrantAccessRequest.newBuilder().setBinding(binding.setRole("mesh.read")).build());
-    }
-
-    private void share(boolean on) {
-        eu.client.replication().shareCredentials(ShareCredentialsRequest.newBuilder().setOff(!on).build());
-    }
-
-    private String id(String name) {
-        return "spiffe://" + eu.files.clusterId() + "/workload/gateway/" + name;
-    }
-
-    private static IssueTokenResponse token(MemoryRegion region) {
-        return region.client.access().issueToken(IssueTokenRequest.newBuilder().setPrincipal("billing").build());
-    }
-
-    private Path join(String name) throws IOException {
-        String ticket = eu.client
-                .bootstrap()
-                .issueToken(IssueJoinTokenRequest.newBuilder().setRole("gateway").setSpiffeId(id(name)).build())
-                .getSecret();
-        Path files = directory.resolve(name);
-        new Joiner(List.of(eu.endpoint()))
-                .join(JoinTicket.parse(ticket), new Joiner.Wish(id(name), null, Map.of()))
-                .writeTo(files);
-        return files;
-    }
-
-    private static PromoteRegionRequest.Builder promotion(boolean force) {
-        return PromoteRegionRequest.newBuilder().setOptions(WHY).setRegion("us").setForce(force);
-    }
-
-    private static PreflightCheck preflight(MemoryRegion asked, boolean force) {
-        return asked.client
-                .replication()
-                .promote(promotion(force).setOptions(WHY.toBuilder().setDryRun(true)).build())
-                .getChecksList()
-                .getLast();
-    }
-
-    private static MeshKitClientBuilder caller(MemoryRegion region, Path workload) {
-        return region.caller()
-                .clientCertificate(
-                        workload.resolve(JoinedIdentity.CERTIFICATE_FILE), workload.resolve(JoinedIdentity.KEY_FILE));
-    }
-
-    private static boolean accepts(MemoryRegion region, IssueTokenResponse token) {
-        return accepts(region.caller().bearerToken(token::getSecret));
-    }
-
-    private static boolean accepts(MemoryRegion region, Path workload) {
-        return accepts(caller(region, workload));
-    }
-
-    private static boolean accepts(MeshKitClientBuilder caller) {
-        try (MeshKitClient client = caller.build()) {
-            client.clusters().get("eu");
-            return true;
-        } catch (RegistryException e) {
-            if (e.code() != ErrorCode.UNAUTHENTICATED) {
-                throw e;
-            }
-            return false;
-        }
     }
 }

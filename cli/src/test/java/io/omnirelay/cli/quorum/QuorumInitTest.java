@@ -49,6 +49,16 @@ class QuorumInitTest {
     }
 
     @Test
+    void init_acceptsIpv6Addresses_inAnySpelling() throws Exception {
+        Cli.Result made = init("[2001:db8::1],2001:DB8:0::2,2001:db8::3", "7000");
+
+        assertThat(made.exitCode()).as(made.err()).isZero();
+        assertThat(ClientContext.load(directory.resolve("quorum")).endpoints())
+                .extracting(endpoint -> endpoint.host())
+                .containsExactly("2001:db8::1", "2001:db8::2", "2001:db8::3");
+    }
+
+    @Test
     void init_givesEachNodeTheMemberCa_whichNobodyTakesForClients() throws Exception {
         init("10.0.0.1", "7000");
 

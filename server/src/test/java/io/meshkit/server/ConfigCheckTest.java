@@ -1,0 +1,93 @@
+package io.meshkit.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.meshkit.server.config.ConfigException;
+import io.meshkit.server.config.ConfigSources;
+import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.server.reload.ConfigCheck;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What {@code server run --check} says about certificates and keys as other CAs write them. */
+class ConfigCheckTest {
+    private Path node;
+
+    @BeforeEach
+    void create(@TempDir Path directory) throws IOException {
+        node = QuorumFiles.create(directory, 1, Map.of()).members().getFirst().directory();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"rsa:2048", "ec -pkeyopt ec_paramgen_curve:P-256", "ec -pkeyopt ec_paramgen_curve:P-384"})
+    void traditionalKey_isRead_alsoBesideItsCertificate_withBomAndCrLf(String type) throws Exception {
+        certificate(type);
+        openssl("pkey -traditional -in new.key -out old.key");
+        String both = Files.readString(node.resolve("old.key")) + Files.readString(node.resolve("new.pem"));
+        assertThat(both).containsPattern("BEGIN (RSA|EC) PRIVATE KEY");
+        Files.writeString(node.resolve("both.pem"), "\uFEFF" + both.replace("\n", "\r\n"));
+
+        assertThat(check("new.pem", "old.key")).contains("can be used");
+        assertThat(check("both.pem", "both.pem")).contains("can be used");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ed25519", "ec -pkeyopt ec_paramgen_curve:P-521"})
+    void keyThatSomeClientsCannotUse_isRefused(String type) throws Exception {
+        certificate(type);
+
+        assertThatThrownBy(() -> check("new.pem", "new.key")).hasMessageContainingAll("new.key", "openssl genpkey");
+    }
+
+    @Test
+    void memberCertificateWithoutItsHost_isRefused() throws Exception {
+        Path config = node.resolve("server.yaml");
+        Files.writeString(config, Files.readString(config).replace("127.0.0.1", "127.0.0.31"));
+
+        assertThatThrownBy(() -> run(List.of())).hasMessageContainingAll("tls.raft", "does not name the host 127.0.0.31");
+    }
+
+    private void certificate(String type) throws InterruptedException {
+        openssl("req -x509 -nodes -subj /CN=node -addext subjectAltName=IP:127.0.0.1 -keyout new.key -out new.pem"
+                + " -newkey " + type);
+    }
+
+    private void openssl(String arguments) throws InterruptedException {
+        try {
+            Process process = new ProcessBuilder(("openssl " + arguments).split(" ", -1))
+                    .directory(node.toFile())
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            assertThat(process.waitFor()).as(arguments).isZero();
+        } catch (IOException e) {
+            Assumptions.abort("openssl is not installed");
+        }
+    }
+
+    private String check(String certificate, String key) throws ConfigException {
+        return run(List.of("tls.client.certificate=" + node.resolve(certificate), "tls.client.key=" + node.resolve(key)));
+    }
+
+    private String run(List<String> settings) throws ConfigException {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ConfigCheck.run(
+                new ConfigSources(node.resolve("server.yaml"), Map.of(), settings),
+                Instant.now(),
+                new PrintStream(out, true, UTF_8));
+        return out.toString(UTF_8);
+    }
+}
