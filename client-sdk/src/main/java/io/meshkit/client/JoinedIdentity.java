@@ -1,11 +1,11 @@
 package io.meshkit.client;
 
-import io.meshkit.v1.NodeEndpoint;
-import java.nio.file.Files;
 import io.meshkit.v1.JoinResponse;
+import io.meshkit.v1.NodeEndpoint;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.util.List;

@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import java.util.List;
 import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.PossessionProof;
@@ -24,6 +23,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -86,7 +86,8 @@ public final class Renewer {
         requireOwn(context.key(), JoinedIdentity.KEY_FILE);
         String serial = certificate().getSerialNumber().toString(16);
         KeyPair keys = Pkcs10.newKeys();
-        JoinedIdentity renewed = new JoinedIdentity(keys, askAnyRegion(context, request(context, serial, keys, lifetime)));
+        JoinedIdentity renewed =
+                new JoinedIdentity(keys, askAnyRegion(context, request(context, serial, keys, lifetime)));
         write(serial, renewed);
         return renewed;
     }

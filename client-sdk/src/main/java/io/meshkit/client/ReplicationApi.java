@@ -1,6 +1,5 @@
 package io.meshkit.client;
 
-import io.meshkit.v1.ShareCredentialsRequest;
 import io.meshkit.client.internal.threads.Answer;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.FenceWritesRequest;
@@ -19,6 +18,7 @@ import io.meshkit.v1.RejoinRegionRequest;
 import io.meshkit.v1.RemoveRegionRequest;
 import io.meshkit.v1.ReplicationMutationResponse;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.ShareCredentialsRequest;
 import io.meshkit.v1.StartReplicationRequest;
 import io.meshkit.v1.UnfenceWritesRequest;
 import io.meshkit.v1.VerifyReplicationResponse;

@@ -1,6 +1,5 @@
 package io.meshkit.domain;
 
-import io.meshkit.domain.replication.CredentialCopies;
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.BindingHandlers;
 import io.meshkit.domain.access.RoleHandlers;
@@ -31,6 +30,7 @@ import io.meshkit.domain.rebalance.LeaderHandlers;
 import io.meshkit.domain.rebalance.PlanHandlers;
 import io.meshkit.domain.rebalance.RebalancePolicyHandlers;
 import io.meshkit.domain.replication.CopyHandlers;
+import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.domain.replication.FailoverHandlers;
 import io.meshkit.domain.replication.RegionHandlers;
 import io.meshkit.domain.restore.RecoverHandler;

@@ -3,8 +3,6 @@ package io.meshkit.domain;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.meshkit.v1.DropCredentialCopiesRequest;
-import io.meshkit.v1.CopyCredentialsRequest;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
@@ -25,7 +23,9 @@ import io.meshkit.v1.Clusters;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.Config;
+import io.meshkit.v1.CopyCredentialsRequest;
 import io.meshkit.v1.DeleteLeadershipRequest;
+import io.meshkit.v1.DropCredentialCopiesRequest;
 import io.meshkit.v1.EndExperimentRequest;
 import io.meshkit.v1.Experiments;
 import io.meshkit.v1.FinishDrainRequest;

@@ -26,10 +26,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What {@code server run --check} says about certificates and keys as other CAs write them. */
 class ConfigCheckTest {
     private Path node;
+    private Path config;
 
     @BeforeEach
     void create(@TempDir Path directory) throws IOException {
-        node = QuorumFiles.create(directory, 1, Map.of()).members().getFirst().directory();
+        QuorumFiles.Member member =
+                QuorumFiles.create(directory, 1, Map.of()).members().getFirst();
+        node = member.directory();
+        config = member.config();
     }
 
     @ParameterizedTest
@@ -55,10 +59,10 @@ class ConfigCheckTest {
 
     @Test
     void memberCertificateWithoutItsHost_isRefused() throws Exception {
-        Path config = node.resolve("server.yaml");
         Files.writeString(config, Files.readString(config).replace("127.0.0.1", "127.0.0.31"));
 
-        assertThatThrownBy(() -> run(List.of())).hasMessageContainingAll("tls.raft", "does not name the host 127.0.0.31");
+        assertThatThrownBy(() -> run(List.of()))
+                .hasMessageContainingAll("tls.raft", "does not name the host 127.0.0.31");
     }
 
     private void certificate(String type) throws InterruptedException {
@@ -79,15 +83,14 @@ class ConfigCheckTest {
     }
 
     private String check(String certificate, String key) throws ConfigException {
-        return run(List.of("tls.client.certificate=" + node.resolve(certificate), "tls.client.key=" + node.resolve(key)));
+        return run(
+                List.of("tls.client.certificate=" + node.resolve(certificate), "tls.client.key=" + node.resolve(key)));
     }
 
     private String run(List<String> settings) throws ConfigException {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         ConfigCheck.run(
-                new ConfigSources(node.resolve("server.yaml"), Map.of(), settings),
-                Instant.now(),
-                new PrintStream(out, true, UTF_8));
+                new ConfigSources(config, null, Map.of(), settings), Instant.now(), new PrintStream(out, true, UTF_8));
         return out.toString(UTF_8);
     }
 }

@@ -1,14 +1,10 @@
 package io.meshkit.server;
 
-import io.meshkit.v1.FollowPrimaryRequest;
-import io.meshkit.v1.AddRegionRequest;
-import io.meshkit.v1.Replication;
-import io.meshkit.v1.StartReplicationRequest;
-import io.meshkit.client.ReplicationApi;
-import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.MeshKitClientBuilder;
+import io.meshkit.client.ReplicationApi;
 import io.meshkit.client.TransportMode;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.replication.RegionStates;
@@ -20,10 +16,14 @@ import io.meshkit.server.memory.MemoryNode;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.v1.AddRegionRequest;
+import io.meshkit.v1.FollowPrimaryRequest;
 import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.StartReplicationRequest;
 import io.omnirelay.pki.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -72,9 +72,13 @@ final class MemoryRegion implements AutoCloseable {
     /** Starts a replication at the primary, and follows it. */
     void follow(MemoryRegion primary) {
         ReplicationApi api = primary.client.replication();
-        api.start(StartReplicationRequest.newBuilder().setRegion(primary.region()).build());
-        Replication record = api.addRegion(AddRegionRequest.newBuilder().setRegion(region()).build()).getReplication();
-        client.replication().follow(FollowPrimaryRequest.newBuilder().setReplication(record).build());
+        api.start(
+                StartReplicationRequest.newBuilder().setRegion(primary.region()).build());
+        Replication record = api.addRegion(
+                        AddRegionRequest.newBuilder().setRegion(region()).build())
+                .getReplication();
+        client.replication()
+                .follow(FollowPrimaryRequest.newBuilder().setReplication(record).build());
     }
 
     Endpoint endpoint() {

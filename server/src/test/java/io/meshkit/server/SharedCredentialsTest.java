@@ -8,45 +8,27 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.JoinTicket;
 import io.meshkit.client.JoinedIdentity;
-import io.meshkit.client.Joiner;
 import io.meshkit.client.MeshKitClient;
-import io.meshkit.client.MeshKitClientBuilder;
 import io.meshkit.client.Renewer;
 import io.meshkit.domain.records.TokenKind;
 import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.AuditServiceGrpc;
-import io.meshkit.v1.Binding;
-import io.meshkit.v1.GrantAccessRequest;
-import io.meshkit.v1.IssueJoinTokenRequest;
-import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.IssueTokenResponse;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListSharedCredentialsRequest;
-import io.meshkit.v1.MutationOptions;
-import io.meshkit.v1.PreflightCheck;
-import io.meshkit.v1.PromoteRegionRequest;
 import io.meshkit.v1.ReplicationServiceGrpc;
-import io.meshkit.v1.ShareCredentialsRequest;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Pem;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 @Order(9)
 class SharedCredentialsTest extends TwoRegions {
@@ -120,6 +102,7 @@ class SharedCredentialsTest extends TwoRegions {
     }
 
     private static void assertRefused(Runnable call, ErrorCode code) {
-        assertThat(catchThrowableOfType(RegistryException.class, call::run).code()).isEqualTo(code);
+        assertThat(catchThrowableOfType(RegistryException.class, call::run).code())
+                .isEqualTo(code);
     }
 }

@@ -1,11 +1,5 @@
 package io.meshkit.server;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowableOfType;
-
-import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.JoinTicket;
@@ -13,46 +7,32 @@ import io.meshkit.client.JoinedIdentity;
 import io.meshkit.client.Joiner;
 import io.meshkit.client.MeshKitClient;
 import io.meshkit.client.MeshKitClientBuilder;
-import io.meshkit.client.Renewer;
-import io.meshkit.domain.records.TokenKind;
-import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.testing.Await;
-import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.IssueJoinTokenRequest;
 import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.IssueTokenResponse;
-import io.meshkit.v1.ListAuditRequest;
-import io.meshkit.v1.ListSharedCredentialsRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PreflightCheck;
 import io.meshkit.v1.PromoteRegionRequest;
-import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.ShareCredentialsRequest;
-import io.omnirelay.pki.CertificateAuthority;
-import io.omnirelay.pki.CertificateRequest;
-import io.omnirelay.pki.Pem;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.KeyPair;
-import java.security.cert.X509Certificate;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two regions with real ports and TLS, and the means to issue and try credentials in them. */
 @Timeout(180)
 abstract class TwoRegions {
-    static final MutationOptions WHY =
-            MutationOptions.newBuilder().setReason("test").setChangeTicket("T-1").build();
+    static final MutationOptions WHY = MutationOptions.newBuilder()
+            .setReason("test")
+            .setChangeTicket("T-1")
+            .build();
 
     @TempDir
     Path directory;
@@ -81,11 +61,18 @@ abstract class TwoRegions {
     }
 
     void grant(Binding.Builder binding) {
-        eu.client.access().grant(GrantAccessRequest.newBuilder().setBinding(binding.setRole("mesh.read")).build());
+        eu.client
+                .access()
+                .grant(GrantAccessRequest.newBuilder()
+                        .setBinding(binding.setRole("mesh.read"))
+                        .build());
     }
 
     void share(boolean on) {
-        eu.client.replication().shareCredentials(ShareCredentialsRequest.newBuilder().setOff(!on).build());
+        eu.client
+                .replication()
+                .shareCredentials(
+                        ShareCredentialsRequest.newBuilder().setOff(!on).build());
     }
 
     String id(String name) {
@@ -93,13 +80,19 @@ abstract class TwoRegions {
     }
 
     static IssueTokenResponse token(MemoryRegion region) {
-        return region.client.access().issueToken(IssueTokenRequest.newBuilder().setPrincipal("billing").build());
+        return region.client
+                .access()
+                .issueToken(
+                        IssueTokenRequest.newBuilder().setPrincipal("billing").build());
     }
 
     Path join(String name) throws IOException {
         String ticket = eu.client
                 .bootstrap()
-                .issueToken(IssueJoinTokenRequest.newBuilder().setRole("gateway").setSpiffeId(id(name)).build())
+                .issueToken(IssueJoinTokenRequest.newBuilder()
+                        .setRole("gateway")
+                        .setSpiffeId(id(name))
+                        .build())
                 .getSecret();
         Path files = directory.resolve(name);
         new Joiner(List.of(eu.endpoint()))
@@ -115,7 +108,9 @@ abstract class TwoRegions {
     static PreflightCheck preflight(MemoryRegion asked, boolean force) {
         return asked.client
                 .replication()
-                .promote(promotion(force).setOptions(WHY.toBuilder().setDryRun(true)).build())
+                .promote(promotion(force)
+                        .setOptions(WHY.toBuilder().setDryRun(true))
+                        .build())
                 .getChecksList()
                 .getLast();
     }

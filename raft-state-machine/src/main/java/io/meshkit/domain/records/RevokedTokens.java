@@ -43,7 +43,9 @@ public final class RevokedTokens {
             }
         }
         expired.forEach(each -> context.putMeta(key(each), null));
-        context.putMeta(key(id), RevokedToken.newBuilder().setId(id).setExpiresAtMs(expiresAtMs).build());
+        context.putMeta(
+                key(id),
+                RevokedToken.newBuilder().setId(id).setExpiresAtMs(expiresAtMs).build());
     }
 
     private static byte[] key(String id) {

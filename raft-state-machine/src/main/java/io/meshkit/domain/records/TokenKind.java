@@ -98,7 +98,10 @@ public final class TokenKind implements RecordKind<AccessToken> {
             SECRETS.remove(context, ref.name());
             context.putMeta(useKey(ref.name()), null);
             // The registry itself removes a token only on behalf of another region, and then decides on this row.
-            if (before != null && before.hasExpiresAt() && context.mayShareCredentials() && !context.caller().isSystem()) {
+            if (before != null
+                    && before.hasExpiresAt()
+                    && context.mayShareCredentials()
+                    && !context.caller().isSystem()) {
                 RevokedTokens.put(context, ref.name(), Times.unixMs(before.getExpiresAt()));
             }
         }

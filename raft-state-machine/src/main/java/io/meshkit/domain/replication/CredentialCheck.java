@@ -68,7 +68,8 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
     }
 
     private boolean mayBeIssuedByPrimary(String subject) {
-        String own = "spiffe://" + topology.region(topology.primary()).orElseThrow().getQuorumId() + "/";
+        String own =
+                "spiffe://" + topology.region(topology.primary()).orElseThrow().getQuorumId() + "/";
         return subject.startsWith("spiffe://")
                 ? subject.startsWith(own) && !subject.startsWith(own + "operator/")
                 : !subject.startsWith("jwt:");
@@ -114,6 +115,9 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
     }
 
     private static PreflightCheck.Builder check(String found) {
-        return PreflightCheck.newBuilder().setName("credentials").setPassed(true).setFound(found);
+        return PreflightCheck.newBuilder()
+                .setName("credentials")
+                .setPassed(true)
+                .setFound(found);
     }
 }

@@ -181,9 +181,10 @@ public final class CredentialCopies {
         return null;
     }
 
-    private static <T extends Message> int drop(CommandContext context, RecordKind<T> kind, Function<T, String> issuer) {
-        List<T> copies = first(
-                context.view(), kind, each -> !issuer.apply(each).isEmpty(), CredentialPages.ENTRIES_MAX);
+    private static <T extends Message> int drop(
+            CommandContext context, RecordKind<T> kind, Function<T, String> issuer) {
+        List<T> copies =
+                first(context.view(), kind, each -> !issuer.apply(each).isEmpty(), CredentialPages.ENTRIES_MAX);
         copies.forEach(copy -> context.remove(kind.refOf(copy), copy));
         return copies.size();
     }

@@ -1,6 +1,5 @@
 package io.meshkit.domain.replication;
 
-import java.util.ArrayList;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
@@ -21,6 +20,7 @@ import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationMutationResponse;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

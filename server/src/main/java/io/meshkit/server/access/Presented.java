@@ -1,15 +1,15 @@
 package io.meshkit.server.access;
 
-import javax.net.ssl.SSLPeerUnverifiedException;
-import java.security.cert.Certificate;
-import java.util.List;
 import io.omnirelay.pki.PeerIdentity;
+import java.security.cert.Certificate;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Date;
+import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,8 @@ public record Presented(
 
     /** @param session of the connection, or null where there is no TLS */
     public static Presented of(@Nullable String authorization, @Nullable SSLSession session) {
-        PeerIdentity identity = session == null ? null : PeerIdentity.of(session).orElse(null);
+        PeerIdentity identity =
+                session == null ? null : PeerIdentity.of(session).orElse(null);
         if (session == null || identity == null) {
             return new Presented(authorization, null);
         }

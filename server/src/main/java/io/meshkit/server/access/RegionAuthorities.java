@@ -2,9 +2,6 @@ package io.meshkit.server.access;
 
 import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
 
-import io.omnirelay.transport.tls.PemMaterial;
-import java.util.ArrayList;
-import java.time.InstantSource;
 import com.google.common.collect.MapMaker;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.replication.CredentialCopies;
@@ -15,12 +12,15 @@ import io.meshkit.v1.SharedCredentials.Authority;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.tls.PemMaterial;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +43,8 @@ public final class RegionAuthorities implements AuthenticationProvider {
     /** Never shrinks, because a connection outlives the trust with which it began. */
     private final Set<X509Certificate> everTrusted = new CopyOnWriteArraySet<>();
     /** Whether a connection's chain leads to one of them. */
-    private final Map<X509Certificate, Boolean> foreign = new MapMaker().weakKeys().makeMap();
+    private final Map<X509Certificate, Boolean> foreign =
+            new MapMaker().weakKeys().makeMap();
 
     private volatile List<Authority> offered = List.of();
 
@@ -125,7 +126,8 @@ public final class RegionAuthorities implements AuthenticationProvider {
     private boolean isRecorded(PeerIdentity shown) {
         X509Certificate certificate = shown.certificate();
         try (StoreSnapshot view = replica.snapshot()) {
-            WorkloadCertificate record = CERTIFICATE.get(view, CERTIFICATE.ref(certificate.getSerialNumber().toString(16)));
+            WorkloadCertificate record = CERTIFICATE.get(
+                    view, CERTIFICATE.ref(certificate.getSerialNumber().toString(16)));
             return record != null
                     && !record.hasMember()
                     && shown.spiffeId().equals(Optional.of(record.getSpiffeId()))

@@ -152,7 +152,8 @@ public final class Joins {
                         minted.completion());
     }
 
-    private Minted renew(RenewCertificateRequest request, String trustDomain, String serial, boolean member, Issuer.Ready ready) {
+    private Minted renew(
+            RenewCertificateRequest request, String trustDomain, String serial, boolean member, Issuer.Ready ready) {
         if (!request.getSerial().isEmpty()
                 || !request.getPublicKeySha256().isEmpty()
                 || request.hasFirstCertificate()) {

@@ -99,7 +99,9 @@ final class CredentialFeed implements AutoCloseable {
             news = CredentialCopies.news(view, page.getCredentials(), regions.nowMs());
         }
         if (news.getSerializedSize() > 0) {
-            Replicator.propose(log, CopyCredentialsRequest.newBuilder().setCredentials(news).build());
+            Replicator.propose(
+                    log,
+                    CopyCredentialsRequest.newBuilder().setCredentials(news).build());
             regions.signal();
         }
         return page;

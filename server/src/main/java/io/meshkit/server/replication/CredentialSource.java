@@ -1,15 +1,11 @@
 package io.meshkit.server.replication;
 
-import io.meshkit.server.access.RegionAuthorities;
-import java.security.cert.X509Certificate;
-import io.meshkit.domain.kernel.Topology;
-import io.meshkit.v1.Region;
-import io.meshkit.v1.JoinResponse;
 import com.google.protobuf.ByteString;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.records.CertificateKind;
 import io.meshkit.domain.records.RevocationKind;
 import io.meshkit.domain.records.TokenKind;
@@ -17,16 +13,20 @@ import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.domain.replication.CredentialPages;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.access.RegionAuthorities;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.ListSharedCredentialsRequest;
 import io.meshkit.v1.ListSharedCredentialsResponse;
+import io.meshkit.v1.Region;
 import io.meshkit.v1.SharedCredentials.Authority;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.transport.internal.PemTexts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -82,7 +82,9 @@ public final class CredentialSource implements ApplyListener {
                     ? ListSharedCredentialsResponse.newBuilder().setRevision(since)
                     : CredentialPages.list(view, quorumId, request);
             if (request.getFromKey().isEmpty()) {
-                page.getCredentialsBuilder().addAllAuthorities(own()).addAllAuthorities(CredentialCopies.authorities(view));
+                page.getCredentialsBuilder()
+                        .addAllAuthorities(own())
+                        .addAllAuthorities(CredentialCopies.authorities(view));
             }
             return page.build();
         }
@@ -117,8 +119,9 @@ public final class CredentialSource implements ApplyListener {
                     ? List.of()
                     : List.of(Authority.newBuilder()
                             .setQuorumId(quorumId)
-                            .setCertificate(ByteString.copyFrom(
-                                    Pem.certificates(PemTexts.read(workloadCa)).getFirst().getEncoded()))
+                            .setCertificate(ByteString.copyFrom(Pem.certificates(PemTexts.read(workloadCa))
+                                    .getFirst()
+                                    .getEncoded()))
                             .build());
         } catch (IOException | CertificateException e) {
             return List.of();

@@ -1,20 +1,13 @@
 package io.meshkit.server.replication;
 
-import io.meshkit.v1.RenewCertificateRequest;
-import io.meshkit.v1.JoinResponse;
-import io.meshkit.v1.JoinRequest;
-import io.meshkit.domain.records.CertificateKind;
-import io.meshkit.domain.rows.Rows;
-import io.meshkit.v1.ListSharedCredentialsResponse;
-import io.meshkit.v1.ListSharedCredentialsRequest;
-import io.meshkit.v1.RevokeCertificatesRequest;
-import io.meshkit.v1.Region;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.CertificateKind;
 import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
@@ -29,11 +22,18 @@ import io.meshkit.v1.ExchangeRegionStateRequest;
 import io.meshkit.v1.ExchangeRegionStateResponse;
 import io.meshkit.v1.GetReplicationStatusRequest;
 import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.JoinRequest;
+import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.ListRegionsRequest;
 import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.ListSharedCredentialsRequest;
+import io.meshkit.v1.ListSharedCredentialsResponse;
 import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.RenewCertificateRequest;
+import io.meshkit.v1.RevokeCertificatesRequest;
 import io.meshkit.v1.VerifyReplicationRequest;
 import io.meshkit.v1.VerifyReplicationResponse;
 import java.util.HashMap;
@@ -42,7 +42,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** The RPCs of replication that a node answers itself. Thread: any number; blocks. */
-public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier, DiskGate disk, CredentialSource credentials) {
+public record ReplicationVerbs(
+        Regions regions, Replica replica, Barrier barrier, DiskGate disk, CredentialSource credentials) {
 
     /** The handlers, by the full name of the request message. */
     public Map<String, NodeVerbs.Handler> handlers() {
@@ -53,7 +54,8 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                         (request, principal, deadline) ->
                                 exchange(((ExchangeRegionStateRequest) request).getOwn(), principal, deadline),
                 NodeVerbs.name(ListSharedCredentialsRequest.getDefaultInstance()),
-                        (request, principal, deadline) -> credentials((ListSharedCredentialsRequest) request, principal, deadline),
+                        (request, principal, deadline) ->
+                                credentials((ListSharedCredentialsRequest) request, principal, deadline),
                 NodeVerbs.name(ListRegionsRequest.getDefaultInstance()), (request, principal, deadline) -> list(),
                 NodeVerbs.name(VerifyReplicationRequest.getDefaultInstance()),
                         (request, principal, deadline) -> verify((VerifyReplicationRequest) request, deadline));
@@ -74,14 +76,18 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
         });
         all.computeIfPresent(
                 NodeVerbs.name(RevokeCertificatesRequest.getDefaultInstance()),
-                (name, own) -> (request, principal) -> hasCertificates(((RevokeCertificatesRequest) request).getSpiffeId())
-                        ? new Minting.Minted(request, UnaryOperator.identity())
-                        : own.mint(request, principal));
-        for (Message rpc : List.<Message>of(JoinRequest.getDefaultInstance(), RenewCertificateRequest.getDefaultInstance())) {
+                (name, own) ->
+                        (request, principal) -> hasCertificates(((RevokeCertificatesRequest) request).getSpiffeId())
+                                ? new Minting.Minted(request, UnaryOperator.identity())
+                                : own.mint(request, principal));
+        for (Message rpc :
+                List.<Message>of(JoinRequest.getDefaultInstance(), RenewCertificateRequest.getDefaultInstance())) {
             all.computeIfPresent(NodeVerbs.name(rpc), (name, own) -> (request, principal) -> {
                 Minting.Minted minted = own.mint(request, principal);
                 return new Minting.Minted(
-                        minted.request(), response -> credentials.withRegions((JoinResponse) minted.completion().apply(response)));
+                        minted.request(),
+                        response -> credentials.withRegions(
+                                (JoinResponse) minted.completion().apply(response)));
             });
         }
         return all;
@@ -107,7 +113,8 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
     }
 
     private static boolean isLink(Region region, Principal principal) {
-        return region.getPrincipal().equals(principal.name()) && principal.method().equals(AccessResolver.MTLS_METHOD);
+        return region.getPrincipal().equals(principal.name())
+                && principal.method().equals(AccessResolver.MTLS_METHOD);
     }
 
     private GetReplicationStatusResponse status(Deadline deadline) {

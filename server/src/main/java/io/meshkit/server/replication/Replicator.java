@@ -1,27 +1,27 @@
 package io.meshkit.server.replication;
 
-import io.meshkit.v1.DropCredentialCopiesRequest;
-import io.meshkit.domain.replication.CredentialCopies;
-import io.meshkit.storage.StoreSnapshot;
-import java.util.Objects;
-import java.util.HashMap;
-import java.util.Map;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Message;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
+import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.domain.replication.RegionSteps;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.LeaderLog;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.AdvanceFailoverRequest;
 import io.meshkit.v1.Command;
+import io.meshkit.v1.DropCredentialCopiesRequest;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,13 @@ public final class Replicator implements AutoCloseable {
     private volatile boolean closed;
     private @Nullable ChangeFeed feed;
 
-    private Replicator(Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry, Runnable updateTrust) {
+    private Replicator(
+            Regions regions,
+            LeaderLog log,
+            Barrier barrier,
+            Path directory,
+            MetricRegistry registry,
+            Runnable updateTrust) {
         this.updateTrust = updateTrust;
         this.regions = regions;
         this.log = log;
@@ -67,7 +73,12 @@ public final class Replicator implements AutoCloseable {
      * @param updateTrust makes the client ports trust the workload CAs that are stored now; called on every node
      */
     public static Replicator start(
-            Regions regions, LeaderLog log, Barrier barrier, Path directory, MetricRegistry registry, Runnable updateTrust) {
+            Regions regions,
+            LeaderLog log,
+            Barrier barrier,
+            Path directory,
+            MetricRegistry registry,
+            Runnable updateTrust) {
         Replicator replicator = new Replicator(regions, log, barrier, directory, registry, updateTrust);
         replicator.thread.start();
         return replicator;

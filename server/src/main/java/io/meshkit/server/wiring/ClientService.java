@@ -224,7 +224,12 @@ public final class ClientService {
         node.closing().add("xDS streams", discovery.xds());
         node.closing().add("streams of probes", probeStreams);
         ExpiredCertificate certificate = new ExpiredCertificate(endpoints::use);
-        node.measure(node.certificates().watch("clients", config.clientTlsFiles().trusting(clients.regionAuthorities()::addTo), false, certificate::use));
+        node.measure(node.certificates()
+                .watch(
+                        "clients",
+                        config.clientTlsFiles().trusting(clients.regionAuthorities()::addTo),
+                        false,
+                        certificate::use));
         new SelfChecks(node, clients, answers, steady).start(certificate, lives);
         if (config.tlsReloadIntervalMs() > 0) {
             node.certificates().start(Duration.ofMillis(config.tlsReloadIntervalMs()));

@@ -1,11 +1,10 @@
 package io.meshkit.server.wiring;
 
-import io.meshkit.server.access.RegionAuthorities;
-import io.meshkit.server.replication.CredentialSource;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.DenialBook;
 import io.meshkit.server.access.Denials;
+import io.meshkit.server.access.RegionAuthorities;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
@@ -21,6 +20,7 @@ import io.meshkit.server.policy.PolicyMetrics;
 import io.meshkit.server.rebalance.RebalanceMetrics;
 import io.meshkit.server.rebalance.Rebalancer;
 import io.meshkit.server.reload.LiveConfig;
+import io.meshkit.server.replication.CredentialSource;
 import io.meshkit.server.replication.LinkIdentity;
 import io.meshkit.server.replication.Regions;
 import io.meshkit.server.watch.WatchHub;
@@ -90,8 +90,8 @@ public record ClientState(
         leaseMetrics.register(lessor::counts);
         Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica, clock);
         Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config), clock);
-        CredentialSource sharedCredentials =
- new CredentialSource(replica, node.clusterId(), config.bootstrap().issuerCertificate());
+        CredentialSource sharedCredentials = new CredentialSource(
+                replica, node.clusterId(), config.bootstrap().issuerCertificate());
         Discovery discovery = new Discovery(replica);
         ExperimentWatch experiments = new ExperimentWatch(replica, node.disturbance(), clock);
         List.of(livePolicy, access, hub, lessor, rebalancer, regions, sharedCredentials, discovery, experiments)

@@ -1,11 +1,11 @@
 package io.meshkit.server.wiring;
 
-import io.meshkit.server.access.RegionAuthorities;
 import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.AuthenticationProvider;
 import io.meshkit.server.access.IssuedCertificates;
 import io.meshkit.server.access.JoinTokenProvider;
 import io.meshkit.server.access.MtlsProvider;
+import io.meshkit.server.access.RegionAuthorities;
 import io.meshkit.server.access.TokenProvider;
 import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.config.ConfigException;
@@ -27,7 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwtKeys) {
 
-    static Credentials open(NodeContext node, AccessState access, TokenUses uses, RegionAuthorities regions) throws ConfigException, IOException {
+    static Credentials open(NodeContext node, AccessState access, TokenUses uses, RegionAuthorities regions)
+            throws ConfigException, IOException {
         Optional<JwtKeys> jwtKeys = jwtKeys(node);
         List<AuthenticationProvider> providers = new ArrayList<>();
         jwtKeys.ifPresent(keys -> providers.add(new JwtProvider(

@@ -102,7 +102,7 @@ class ContractTest {
                 new HashMap<>(new LeaseVerbs(new NodeId("n"), null, null, null, null).handlers());
         all.putAll(new MemberVerbs(replica, null, null, null, null).handlers());
         all.putAll(new AccessVerbs(null, null).handlers());
-        all.putAll(new ReplicationVerbs(null, null, null, null).handlers());
+        all.putAll(new ReplicationVerbs(null, null, null, null, null).handlers());
         all.putAll(new CapacityVerbs(replica, null, null, null, null, () -> 0, () -> 0).handlers());
         all.putAll(new ReloadVerbs("n", null).handlers());
         all.putAll(new ProbeVerbs(null).handlers());

@@ -65,6 +65,9 @@ public final class PemTexts {
         if (pem == null) {
             return;
         }
+        if (pem.isBlank()) {
+            throw new IllegalArgumentException(file + ": There is no certificate, because the file is empty");
+        }
         try {
             Pem.certificates(pem);
         } catch (CertificateException e) {

@@ -1,6 +1,5 @@
 package io.omnirelay.transport.tls;
 
-import java.util.function.UnaryOperator;
 import io.omnirelay.transport.ServerTls;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.internal.PemTexts;
@@ -8,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
  * @param ca null: no client certificates
  * @param trusted makes the PEM text of all trusted CAs from that of the file, at every reading
  */
-public record TlsFiles(Path certificate, Path key, @Nullable Path ca, List<Named> named, UnaryOperator<String> trusted) {
+public record TlsFiles(
+        Path certificate, Path key, @Nullable Path ca, List<Named> named, UnaryOperator<String> trusted) {
     /** An additional certificate. */
     public record Named(Path certificate, Path key) {}
 

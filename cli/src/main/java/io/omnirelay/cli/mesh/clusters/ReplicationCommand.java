@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.clusters;
 
-import io.meshkit.v1.ShareCredentialsRequest;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
@@ -16,6 +15,7 @@ import io.meshkit.v1.RemoveRegionRequest;
 import io.meshkit.v1.ReplicationMutationResponse;
 import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.ShareCredentialsRequest;
 import io.meshkit.v1.UnfenceWritesRequest;
 import io.meshkit.v1.VerifyReplicationResponse;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -181,7 +181,8 @@ public final class ReplicationCommand {
 
     @Command(
             name = "share-credentials",
-            description = "Makes tokens and workload certificates valid in all regions, so that they survive a failover.",
+            description =
+                    "Makes tokens and workload certificates valid in all regions, so that they survive a failover.",
             footer = {"", "A revocation in any region then applies to all regions."})
     int shareCredentials(
             @Option(names = "--off", description = "Make each credential valid only in the region that issued it.")

@@ -75,7 +75,8 @@ public final class ReplicationTexts {
                 + (scope.getNamespacesCount() == 0
                         ? ""
                         : " (shards of " + String.join(", ", scope.getNamespacesList()) + ")")
-                + ", in epoch " + epoch.getEpoch() + "." + (replication.getCredentialsShared() ? " Credentials are shared." : "");
+                + ", in epoch " + epoch.getEpoch() + "."
+                + (replication.getCredentialsShared() ? " Credentials are shared." : "");
     }
 
     public static void comparisons(List<RegionComparison> comparisons, Streams streams) {
