@@ -116,7 +116,7 @@ class RegionsIT {
 
     private void shareCredentials() throws Exception {
         String preflight = "mesh clusters promote us --dry-run" + WHY;
-        typed(0, "mesh access tokens issue --principal billing");
+        typed(0, "mesh access tokens issue billing");
         assertThat(typed(0, preflight)).containsPattern("credentials +WARN").contains("billing");
 
         typed(0, "mesh replication share-credentials");

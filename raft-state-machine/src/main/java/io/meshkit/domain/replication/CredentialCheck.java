@@ -33,7 +33,7 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
         for (AccessToken token : visible(TOKEN)) {
             boolean isLocal = CredentialPages.isShareable(token)
                     ? !isShared() && Times.unixMs(token.getExpiresAt()) > context.timeMs()
-                    : hasReplicatedBinding(token.getPrincipal());
+                    : dependsOnAccessFile(token.getPrincipal());
             if (isLocal) {
                 losing.add(token.getPrincipal());
             }
@@ -75,7 +75,11 @@ record CredentialCheck(CommandContext context, Topology topology, String target)
                 : !subject.startsWith("jwt:");
     }
 
-    private boolean hasReplicatedBinding(String principal) {
+    /** A principal with a SPIFFE id, such as the first administrator, has a client certificate besides its token. */
+    private boolean dependsOnAccessFile(String principal) {
+        if (principal.startsWith("spiffe://")) {
+            return false;
+        }
         return Rows.names(context.view(), BindingKind.byPrincipalPrefix(principal)).stream()
                 .anyMatch(this::isOfUsers);
     }
