@@ -18,6 +18,7 @@ import io.meshkit.v1.RejoinRegionRequest;
 import io.meshkit.v1.RemoveRegionRequest;
 import io.meshkit.v1.ReplicationMutationResponse;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.ShareCredentialsRequest;
 import io.meshkit.v1.StartReplicationRequest;
 import io.meshkit.v1.UnfenceWritesRequest;
 import io.meshkit.v1.VerifyReplicationResponse;
@@ -96,6 +97,15 @@ public class ReplicationApi {
 
     public CompletableFuture<ReplicationMutationResponse> unfenceAsync(UnfenceWritesRequest request) {
         return client.callAsync(ReplicationServiceGrpc.getUnfenceWritesMethod(), request);
+    }
+
+    /** Makes tokens and workload certificates valid in all regions, or again only where they were issued. */
+    public ReplicationMutationResponse shareCredentials(ShareCredentialsRequest request) {
+        return Answer.of(shareCredentialsAsync(request));
+    }
+
+    public CompletableFuture<ReplicationMutationResponse> shareCredentialsAsync(ShareCredentialsRequest request) {
+        return client.callAsync(ReplicationServiceGrpc.getShareCredentialsMethod(), request);
     }
 
     /** A planned failover has only begun when this answers; {@link #status} shows its end. */

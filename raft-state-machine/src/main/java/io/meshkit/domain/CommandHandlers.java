@@ -30,6 +30,7 @@ import io.meshkit.domain.rebalance.LeaderHandlers;
 import io.meshkit.domain.rebalance.PlanHandlers;
 import io.meshkit.domain.rebalance.RebalancePolicyHandlers;
 import io.meshkit.domain.replication.CopyHandlers;
+import io.meshkit.domain.replication.CredentialCopies;
 import io.meshkit.domain.replication.FailoverHandlers;
 import io.meshkit.domain.replication.RegionHandlers;
 import io.meshkit.domain.restore.RecoverHandler;
@@ -83,6 +84,7 @@ public final class CommandHandlers {
         add(new RecoverHandler());
         RegionHandlers.all().forEach(CommandHandlers::add);
         FailoverHandlers.all().forEach(CommandHandlers::add);
+        CredentialCopies.all().forEach(CommandHandlers::add);
         CopyHandlers.all().forEach(CommandHandlers::add);
         add(MemberHandlers.note());
         add(new TransactHandler(CommandHandlers::ofRecord));

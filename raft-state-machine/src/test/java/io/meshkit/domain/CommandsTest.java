@@ -23,7 +23,9 @@ import io.meshkit.v1.Clusters;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.Config;
+import io.meshkit.v1.CopyCredentialsRequest;
 import io.meshkit.v1.DeleteLeadershipRequest;
+import io.meshkit.v1.DropCredentialCopiesRequest;
 import io.meshkit.v1.EndExperimentRequest;
 import io.meshkit.v1.Experiments;
 import io.meshkit.v1.FinishDrainRequest;
@@ -90,6 +92,8 @@ class CommandsTest {
             ReplicateRequest.getDescriptor(),
             BackfillRequest.getDescriptor(),
             AdvanceFailoverRequest.getDescriptor(),
+            CopyCredentialsRequest.getDescriptor(),
+            DropCredentialCopiesRequest.getDescriptor(),
             InvalidateRegionRequest.getDescriptor());
 
     private static Stream<MethodDescriptor> verbs(VerbKind kind) {

@@ -3,6 +3,8 @@ package io.meshkit.server;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.MeshKitClientBuilder;
+import io.meshkit.client.ReplicationApi;
 import io.meshkit.client.TransportMode;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.replication.RegionStates;
@@ -14,10 +16,14 @@ import io.meshkit.server.memory.MemoryNode;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.v1.AddRegionRequest;
+import io.meshkit.v1.FollowPrimaryRequest;
 import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.Replication;
+import io.meshkit.v1.StartReplicationRequest;
 import io.omnirelay.pki.Credential;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,23 +56,43 @@ final class MemoryRegion implements AutoCloseable {
         Credential link = files.clientCertificate("link");
         Files.writeString(tls("link.pem"), link.certificatePem());
         Files.writeString(tls("link.key"), link.privateKeyPem());
-        client = MeshKitClient.builder()
-                .endpoint(new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc()))
-                .ca(tls("server-ca.pem"))
-                .bearerToken(() -> QuorumFiles.ADMIN_TOKEN)
-                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
-                .transport(TransportMode.GRPC)
-                .followPrimary(false)
-                .build();
+        client = caller().bearerToken(() -> QuorumFiles.ADMIN_TOKEN).build();
     }
 
     void trust(MemoryRegion other) throws IOException {
         Files.writeString(tls("ca.pem"), other.files.clientCaPem(), StandardOpenOption.APPEND);
+        Files.writeString(tls("server-ca.pem"), other.files.clientCaPem(), StandardOpenOption.APPEND);
     }
 
     /** @param settings as key=value */
     void start(String... settings) throws Exception {
         node = MemoryNode.start(ServerConfig.load(member.config(), Map.of(), List.of(settings)), "test", store, clock);
+    }
+
+    /** Starts a replication at the primary, and follows it. */
+    void follow(MemoryRegion primary) {
+        ReplicationApi api = primary.client.replication();
+        api.start(
+                StartReplicationRequest.newBuilder().setRegion(primary.region()).build());
+        Replication record = api.addRegion(
+                        AddRegionRequest.newBuilder().setRegion(region()).build())
+                .getReplication();
+        client.replication()
+                .follow(FollowPrimaryRequest.newBuilder().setReplication(record).build());
+    }
+
+    Endpoint endpoint() {
+        return new Endpoint(member.node(), "127.0.0.1", member.https(), member.grpc());
+    }
+
+    /** A client of this region alone, which still needs a credential. */
+    MeshKitClientBuilder caller() {
+        return MeshKitClient.builder()
+                .endpoint(endpoint())
+                .ca(tls("server-ca.pem"))
+                .settings(CallSettings.DEFAULT.withDeadline(Duration.ofMinutes(1)))
+                .transport(TransportMode.GRPC)
+                .followPrimary(false);
     }
 
     /** Lets time pass for leases. The wall time stays in step with other regions and with the certificates. */
@@ -96,7 +122,7 @@ final class MemoryRegion implements AutoCloseable {
         return RegionSteps.find(client.replication().status().getRegionsList(), other.name);
     }
 
-    private Path tls(String file) {
+    Path tls(String file) {
         return member.directory().resolve("tls").resolve(file);
     }
 

@@ -17,7 +17,6 @@ import io.meshkit.testing.Await;
 import io.meshkit.v1.AddRegionRequest;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.ExchangeRegionStateRequest;
-import io.meshkit.v1.FollowPrimaryRequest;
 import io.meshkit.v1.LeaseState;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.MutationOptions;
@@ -30,10 +29,8 @@ import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.RejoinRegionRequest;
-import io.meshkit.v1.Replication;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.Service;
-import io.meshkit.v1.StartReplicationRequest;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactionServiceGrpc;
 import java.io.IOException;
@@ -207,7 +204,7 @@ class RegionLinkIT {
     void certificateOfAnUntrustedQuorum_isNamedAsTheCause_andThePrimaryGoesOn() throws Exception {
         eu.start();
         us.start();
-        follow();
+        us.follow(eu);
 
         Await.every(20).until(() -> us.sees(eu).getProblem().contains("certificate"));
         assertThat(us.row().getRole()).isEqualTo(RegionRole.REGION_ROLE_BACKFILLING);
@@ -235,23 +232,8 @@ class RegionLinkIT {
         us.trust(eu);
         eu.start(settingsOfPrimary);
         us.start();
-        follow();
+        us.follow(eu);
         caughtUp();
-    }
-
-    private void follow() {
-        eu.client
-                .replication()
-                .start(StartReplicationRequest.newBuilder()
-                        .setRegion(eu.region())
-                        .build());
-        Replication record = eu.client
-                .replication()
-                .addRegion(AddRegionRequest.newBuilder().setRegion(us.region()).build())
-                .getReplication();
-        us.client
-                .replication()
-                .follow(FollowPrimaryRequest.newBuilder().setReplication(record).build());
     }
 
     private void caughtUp() throws InterruptedException {

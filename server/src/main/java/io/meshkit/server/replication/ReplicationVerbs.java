@@ -5,7 +5,9 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Topology;
+import io.meshkit.domain.records.CertificateKind;
 import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
@@ -20,11 +22,18 @@ import io.meshkit.v1.ExchangeRegionStateRequest;
 import io.meshkit.v1.ExchangeRegionStateResponse;
 import io.meshkit.v1.GetReplicationStatusRequest;
 import io.meshkit.v1.GetReplicationStatusResponse;
+import io.meshkit.v1.JoinRequest;
+import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.ListRegionsRequest;
 import io.meshkit.v1.ListRegionsResponse;
+import io.meshkit.v1.ListSharedCredentialsRequest;
+import io.meshkit.v1.ListSharedCredentialsResponse;
 import io.meshkit.v1.PromoteRegionRequest;
+import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.RenewCertificateRequest;
+import io.meshkit.v1.RevokeCertificatesRequest;
 import io.meshkit.v1.VerifyReplicationRequest;
 import io.meshkit.v1.VerifyReplicationResponse;
 import java.util.HashMap;
@@ -33,7 +42,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /** The RPCs of replication that a node answers itself. Thread: any number; blocks. */
-public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier, DiskGate disk) {
+public record ReplicationVerbs(
+        Regions regions, Replica replica, Barrier barrier, DiskGate disk, CredentialSource credentials) {
 
     /** The handlers, by the full name of the request message. */
     public Map<String, NodeVerbs.Handler> handlers() {
@@ -43,12 +53,15 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                 NodeVerbs.name(ExchangeRegionStateRequest.getDefaultInstance()),
                         (request, principal, deadline) ->
                                 exchange(((ExchangeRegionStateRequest) request).getOwn(), principal, deadline),
+                NodeVerbs.name(ListSharedCredentialsRequest.getDefaultInstance()),
+                        (request, principal, deadline) ->
+                                credentials((ListSharedCredentialsRequest) request, principal, deadline),
                 NodeVerbs.name(ListRegionsRequest.getDefaultInstance()), (request, principal, deadline) -> list(),
                 NodeVerbs.name(VerifyReplicationRequest.getDefaultInstance()),
                         (request, principal, deadline) -> verify((VerifyReplicationRequest) request, deadline));
     }
 
-    /** The minters of the other RPCs, and the one that adds to a promotion what its preflight needs. */
+    /** The minters of the other RPCs, with what regions add to promotions, joins, renewals and revocations. */
     public Map<String, Minting.Minter> with(Map<String, Minting.Minter> minters) {
         Map<String, Minting.Minter> all = new HashMap<>(minters);
         all.put(NodeVerbs.name(PromoteRegionRequest.getDefaultInstance()), (request, principal) -> {
@@ -61,7 +74,47 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
                             .build();
             return new Minting.Minted(observed, UnaryOperator.identity());
         });
+        all.computeIfPresent(
+                NodeVerbs.name(RevokeCertificatesRequest.getDefaultInstance()),
+                (name, own) ->
+                        (request, principal) -> hasCertificates(((RevokeCertificatesRequest) request).getSpiffeId())
+                                ? new Minting.Minted(request, UnaryOperator.identity())
+                                : own.mint(request, principal));
+        for (Message rpc :
+                List.<Message>of(JoinRequest.getDefaultInstance(), RenewCertificateRequest.getDefaultInstance())) {
+            all.computeIfPresent(NodeVerbs.name(rpc), (name, own) -> (request, principal) -> {
+                Minting.Minted minted = own.mint(request, principal);
+                return new Minting.Minted(
+                        minted.request(),
+                        response -> credentials.withRegions(
+                                (JoinResponse) minted.completion().apply(response)));
+            });
+        }
         return all;
+    }
+
+    /** A region holds certificates from the trust domains of other regions, including regions that were removed. */
+    private boolean hasCertificates(String spiffeId) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return Rows.count(view, CertificateKind.bySpiffePrefix(spiffeId)) > 0;
+        }
+    }
+
+    private ListSharedCredentialsResponse credentials(
+            ListSharedCredentialsRequest request, Principal principal, Deadline deadline) {
+        if (regions.newest().record().getRegionsList().stream().noneMatch(region -> isLink(region, principal))) {
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "only the nodes of other regions may read shared credentials",
+                    "list tokens and certificates with omnirelay mesh access and omnirelay mesh bootstrap");
+        }
+        barrier.confirm(deadline);
+        return credentials.list(request);
+    }
+
+    private static boolean isLink(Region region, Principal principal) {
+        return region.getPrincipal().equals(principal.name())
+                && principal.method().equals(AccessResolver.MTLS_METHOD);
     }
 
     private GetReplicationStatusResponse status(Deadline deadline) {
@@ -80,8 +133,7 @@ public record ReplicationVerbs(Regions regions, Replica replica, Barrier barrier
         // So a former primary learns of its successor also if it cannot call it.
         if (regions.newest()
                 .region(caller.getRegion())
-                .filter(region -> region.getPrincipal().equals(principal.name())
-                        && principal.method().equals(AccessResolver.MTLS_METHOD))
+                .filter(region -> isLink(region, principal))
                 .isPresent()) {
             regions.heard(caller.getReplication());
             regions.link(caller.getRegion()).ifPresent(link -> link.onReported(caller));

@@ -5,6 +5,7 @@ import io.meshkit.server.access.AuthenticationProvider;
 import io.meshkit.server.access.IssuedCertificates;
 import io.meshkit.server.access.JoinTokenProvider;
 import io.meshkit.server.access.MtlsProvider;
+import io.meshkit.server.access.RegionAuthorities;
 import io.meshkit.server.access.TokenProvider;
 import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.config.ConfigException;
@@ -26,13 +27,15 @@ import org.jspecify.annotations.Nullable;
  */
 record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwtKeys) {
 
-    static Credentials open(NodeContext node, AccessState access, TokenUses uses) throws ConfigException, IOException {
+    static Credentials open(NodeContext node, AccessState access, TokenUses uses, RegionAuthorities regions)
+            throws ConfigException, IOException {
         Optional<JwtKeys> jwtKeys = jwtKeys(node);
         List<AuthenticationProvider> providers = new ArrayList<>();
         jwtKeys.ifPresent(keys -> providers.add(new JwtProvider(
                 node.live().value("rules for JWTs", now -> jwt(now).rules()), keys, node.clock()::millis)));
         providers.add(new JoinTokenProvider(access));
         providers.add(new TokenProvider(access, uses));
+        providers.add(regions);
         providers.add(new MtlsProvider(issued(node.config().bootstrap(), access), node.clock()));
         return new Credentials(List.copyOf(providers), jwtKeys);
     }
