@@ -51,6 +51,8 @@ spec:
                   name=node-$((${HOSTNAME##*-} + 1))
                   rm -rf "$name"
                   tar -xzf /run/secrets/meshkit-registry/quorum.tgz access.yaml tls "$name"
+                  # After a rotation, this is a newer member CA than the one in the node's own files.
+                  if [ -e tls/member-issuer.key ]; then mv tls/member-issuer.* "$name/tls/"; fi
                   mv "$name" node
               fi
               until getent hosts "$HOSTNAME.$SERVICE"; do sleep 1; done

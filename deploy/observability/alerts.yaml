@@ -189,6 +189,13 @@ groups:
         annotations:
           summary: "{{ $labels.job }} refuses all calls until its restore is finished; omnirelay quorum status shows the command"
           runbook_url: docs/alerts.md#meshkitrestoreunfinished
+      - alert: MeshkitNoIssuer
+        expr: max by (job, ca) (meshkit_issuing_key) == 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: No running member of {{ $labels.job }} can issue {{ $labels.ca }} certificates
+          runbook_url: docs/alerts.md#meshkitnoissuer
       - alert: MeshkitAdministrationEnds
         expr: min by (job) (meshkit_access_admin_seconds) < 1209600
         for: 1h

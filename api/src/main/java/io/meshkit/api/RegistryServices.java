@@ -3,6 +3,7 @@ package io.meshkit.api;
 import io.grpc.ServiceDescriptor;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.AuthorityServiceGrpc;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.ConfigServiceGrpc;
@@ -41,6 +42,7 @@ public final class RegistryServices {
             QuorumServiceGrpc.getServiceDescriptor(),
             TransportServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor(),
+            AuthorityServiceGrpc.getServiceDescriptor(),
             LeadershipServiceGrpc.getServiceDescriptor(),
             LeaseServiceGrpc.getServiceDescriptor(),
             AccessServiceGrpc.getServiceDescriptor(),

@@ -16,6 +16,7 @@ import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.AccessServiceGrpc;
 import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.AuthorityServiceGrpc;
 import io.meshkit.v1.BootstrapServiceGrpc;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.ConfigServiceGrpc;
@@ -84,6 +85,7 @@ public final class FakeRegistry implements AutoCloseable {
             QuorumServiceGrpc.getServiceDescriptor(),
             TransportServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor(),
+            AuthorityServiceGrpc.getServiceDescriptor(),
             WatchServiceGrpc.getServiceDescriptor());
 
     /** A call as it arrived. */

@@ -7,12 +7,14 @@ import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.ratis.QuorumReplica;
 import io.meshkit.server.bootstrap.MemberRenewal;
+import io.meshkit.server.bootstrap.ProvisionalCertificate;
 import io.meshkit.server.bootstrap.RenewalAnswers;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskWatch;
+import io.meshkit.server.internode.AuthorityNodeService;
 import io.meshkit.server.internode.LeaseNodeService;
 import io.meshkit.server.internode.MemberNodeService;
 import io.meshkit.server.internode.NodeServer;
@@ -99,6 +101,7 @@ final class RegistryNode implements AutoCloseable {
             LOG.info("runs on {}", RuntimeInfo.describe(config.dataDirectory()));
         });
         MemberLinks members = start.step("certificates", () -> {
+            ProvisionalCertificate.issueIfNeeded(config, clock.instant());
             // Read again when the ports open; a wrong one is reported before this member takes part in anything.
             config.clientTlsFiles().read();
             return MemberLinks.open(node);
@@ -204,6 +207,7 @@ final class RegistryNode implements AutoCloseable {
                                         "checkpoint rate", now -> now.limits().checkpointBytesPerSecond()),
                                 List.of(
                                         new LeaseNodeService(answers.leases()),
+                                        new AuthorityNodeService(answers.authorities()),
                                         new MemberNodeService(
                                                 answers.replica(), answers.members(), answers.upgrades(), renewals)),
                                 node.tracing(),
@@ -216,6 +220,7 @@ final class RegistryNode implements AutoCloseable {
                                 node.config(),
                                 answers.replica(),
                                 members.directory()::members,
+                                answers.authorities(),
                                 renewals,
                                 members.calls(),
                                 node.clock()));

@@ -28,10 +28,37 @@ public enum QuorumAuthority {
         return CertificateAuthority.create(prefix + quorumId, validity);
     }
 
+    /**
+     * The successor of an authority. The generation is part of its name, so that members can tell which CA is newer.
+     *
+     * @param generation 2 to 999,999; the authority that a quorum is created with has generation 1
+     */
+    public CertificateAuthority create(String quorumId, int generation, Duration validity) {
+        return CertificateAuthority.create(prefix + quorumId + " " + generation, validity);
+    }
+
+    /** The generation of an authority of this kind and that quorum; 0 for any other certificate. */
+    public int generation(String quorumId, X509Certificate authority) {
+        String name = authority.getSubjectX500Principal().getName();
+        String first = "CN=" + prefix + quorumId;
+        if (!name.startsWith(first)) {
+            return 0;
+        }
+        String rest = name.substring(first.length());
+        return rest.isEmpty() ? 1 : rest.matches(" [1-9][0-9]{0,5}") ? Integer.parseInt(rest.strip()) : 0;
+    }
+
+    /** Whether nodes have the key of this kind of authority. */
+    public boolean isOnNodes() {
+        return this == WORKLOADS || this == MEMBERS;
+    }
+
     /** The id of the quorum, if an authority of that kind has signed the certificate. */
     public Optional<String> quorumId(X509Certificate certificate) {
         String issuer = certificate.getIssuerX500Principal().getName();
-        return hasIssued(certificate) ? Optional.of(issuer.substring(("CN=" + prefix).length())) : Optional.empty();
+        return hasIssued(certificate)
+                ? Optional.of(issuer.substring(("CN=" + prefix).length()).replaceFirst(" [0-9]+$", ""))
+                : Optional.empty();
     }
 
     /** Whether one of that kind has signed the certificate. */

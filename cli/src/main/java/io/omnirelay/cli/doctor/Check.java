@@ -17,6 +17,7 @@ public enum Check {
     CLOCK_SYNC("A clock that is not synchronized drifts away from the others."),
     CERTIFICATE("Clients and members reject a certificate that has expired."),
     AUTHORITY("When a CA expires, every certificate that it has signed is rejected."),
+    ISSUER("Without an issuing key, nobody can join and no certificate is renewed."),
     DISK_ROOM("A member whose disk is full accepts no changes."),
     DISK_FILES("Without free inodes, no file can be created, even if there is free space."),
     DISK_SPEED("Each change waits until a majority has it on disk."),

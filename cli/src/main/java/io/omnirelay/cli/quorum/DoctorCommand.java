@@ -19,6 +19,7 @@ import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.doctor.Finding.Result;
+import io.omnirelay.cli.doctor.IssuerChecks;
 import io.omnirelay.cli.doctor.Report;
 import io.omnirelay.cli.ops.members.Addresses;
 import io.omnirelay.cli.ops.members.MemberPoll;
@@ -161,6 +162,7 @@ public final class DoctorCommand implements Callable<Integer> {
             if (view.serves()) {
                 regions(session);
                 leftPeers(session);
+                issuers(session);
             }
             return view.serves();
         }
@@ -187,6 +189,17 @@ public final class DoctorCommand implements Callable<Integer> {
                 .with("omnirelay mesh replication status")));
         if (warnings.isEmpty()) {
             findings.add(Check.REPLICATION.well(region, "all regions answer, and follow the primary"));
+        }
+    }
+
+    private void issuers(Session session) {
+        try {
+            findings.addAll(IssuerChecks.of(CaCommand.list(session)));
+        } catch (RegistryException e) {
+            // A server of an earlier version fails with an error that is not retryable.
+            if (e.code().retryable()) {
+                findings.add(Check.ISSUER.unknown("quorum", e.detail().getMessage()));
+            }
         }
     }
 

@@ -137,6 +137,7 @@ final class MembersCommand {
     int remove(
             @Parameters(paramLabel = "NODE", description = "The member's id.") String node,
             @Mixin Why why,
+            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.") boolean force,
             @Option(
                             names = {"-y", "--yes"},
                             description = "Do not ask for confirmation.")
@@ -147,7 +148,7 @@ final class MembersCommand {
                     session,
                     session.call(
                             QuorumServiceGrpc.getRemoveQuorumMemberMethod(),
-                            RemoveQuorumMemberRequest.newBuilder()
+                            RemoveQuorumMemberRequest.newBuilder().setForce(force)
                                     .setOptions(why.options())
                                     .setNode(node)
                                     .build()));
@@ -160,6 +161,7 @@ final class MembersCommand {
             @Parameters(paramLabel = "NEW", description = "The new node's id.") String node,
             @Mixin Where where,
             @Mixin Why why,
+            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.") boolean force,
             @Option(
                             names = {"-y", "--yes"},
                             description = "Do not ask for confirmation.")
@@ -170,7 +172,7 @@ final class MembersCommand {
                     session,
                     session.call(
                             QuorumServiceGrpc.getReplaceQuorumMemberMethod(),
-                            ReplaceQuorumMemberRequest.newBuilder()
+                            ReplaceQuorumMemberRequest.newBuilder().setForce(force)
                                     .setOptions(why.options())
                                     .setReplaced(replaced)
                                     .setNode(node)

@@ -43,6 +43,7 @@ public final class QuorumCommand {
             TransferLeadershipCommand.class,
             SnapshotCommand.class,
             MembersCommand.class,
+            CaCommand.class,
             UpgradeCommand.class,
             TrainCommand.class);
 

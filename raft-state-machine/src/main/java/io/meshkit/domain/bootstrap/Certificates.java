@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.CertificateKind;
@@ -50,10 +51,13 @@ final class Certificates {
         if (CERTIFICATE.exists(context.view(), CERTIFICATE.ref(serial))) {
             return Errors.of(ErrorCode.ALREADY_EXISTS, "certificate " + serial + " exists already", "try again");
         }
-        if (good(context, spiffeId).size() >= DomainLimits.CERTIFICATES_PER_IDENTITY_MAX) {
+        int goodMax = context.featureLevel() >= FeatureLevel.AUTHORITIES && SpiffeIds.memberOf(spiffeId) != null
+                ? DomainLimits.CERTIFICATES_PER_MEMBER_MAX
+                : DomainLimits.CERTIFICATES_PER_IDENTITY_MAX;
+        if (good(context, spiffeId).size() >= goodMax) {
             return Errors.of(
                     ErrorCode.LIMIT_EXCEEDED,
-                    spiffeId + " has " + DomainLimits.CERTIFICATES_PER_IDENTITY_MAX + " good certificates already",
+                    spiffeId + " has " + goodMax + " good certificates already",
                     "use one of them, wait until some have expired, or have them revoked");
         }
         long countMax = CERTIFICATE.countMax(context.limits());

@@ -14,6 +14,7 @@ import io.meshkit.v1.MemberIdentity;
 import io.meshkit.v1.QuorumMemberRecord;
 import io.meshkit.v1.QuorumMemberRecord.State;
 import io.meshkit.v1.WorkloadCertificate;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +70,19 @@ final class MemberIdentities {
                         "a first member's certificate cannot live for " + lifetimeMs + " ms",
                         DomainLimits.CERTIFICATE_LIFETIME_MS_MIN + " to "
                                 + DomainLimits.FIRST_CERTIFICATE_LIFETIME_MS_MAX + " ms");
+    }
+
+    /** Checks the names that the receiving node has read from the certificate of a member's client port. */
+    static void checkAdded(List<String> hosts, Check check) {
+        check.atMost(DomainLimits.MEMBER_ADDED_HOSTS_MAX, hosts.size(), "addedHosts", "entries");
+        for (int i = 0; i < hosts.size() && check.isClean(); i++) {
+            String host = hosts.get(i);
+            check.that(
+                    isHost(host.startsWith("*.") ? host.substring(2) : host),
+                    "addedHosts[" + i + "]",
+                    "not a host: " + Check.shown(host),
+                    "the node that receives the request sets it");
+        }
     }
 
     private static void check(MemberIdentity member, String spiffeId, String role, Check check) {

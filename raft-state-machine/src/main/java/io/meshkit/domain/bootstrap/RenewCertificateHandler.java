@@ -52,6 +52,7 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
         if (request.hasFirstCertificate()) {
             MemberIdentities.checkFirst(request.getFirstCertificate(), check);
         }
+        MemberIdentities.checkAdded(request.getAddedHostsList(), check);
     }
 
     @Override
@@ -131,14 +132,18 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
 
     private static Reply renew(
             CommandContext context, RenewCertificateRequest request, WorkloadCertificate current, Lifetime lifetime) {
-        WorkloadCertificate next = current.toBuilder()
+        WorkloadCertificate.Builder next = current.toBuilder()
                 .setSerial(request.getSerial())
                 .setMeta(RecordMeta.newBuilder().putAllLabels(current.getMeta().getLabelsMap()))
                 .setPublicKeySha256(request.getPublicKeySha256())
                 .setIssuedAt(context.time())
                 .setExpiresAt(Certificates.end(context.timeMs() + lifetime.ms(lifetimeMs(current))))
-                .setRenewedFrom(current.getSerial())
-                .build();
-        return Certificates.issue(context, next);
+                .setRenewedFrom(current.getSerial());
+        for (String host : request.getAddedHostsList()) {
+            if (next.hasMember() && !next.getMember().getHostsList().contains(host)) {
+                next.getMemberBuilder().addHosts(host);
+            }
+        }
+        return Certificates.issue(context, next.build());
     }
 }

@@ -39,6 +39,8 @@ public final class FeatureLevel {
     public static final int PEER_INDEXES = 3;
     /** Config documents can be larger, and their last versions outlive the journal. */
     public static final int CONFIG_FILES = 3;
+    /** Members share issuing keys, and CAs can be rotated. A member's renewed certificate can gain names. */
+    public static final int AUTHORITIES = 3;
 
     /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
     public static final int NEWEST = 3;

@@ -168,6 +168,10 @@ public record DomainLimits(
     public static final long CERTIFICATE_KEPT_MS = 3_600_000;
     /** Certificates of one SPIFFE id that are valid at the same time. */
     public static final int CERTIFICATES_PER_IDENTITY_MAX = 16;
+    /** The same for a member, which gets another long-lived certificate with each rotation of a CA. */
+    public static final int CERTIFICATES_PER_MEMBER_MAX = 256;
+    /** Names that a renewal adds to a member's certificate. */
+    public static final int MEMBER_ADDED_HOSTS_MAX = 64;
     /** Certificate records kept, per allowed peer. */
     public static final int CERTIFICATES_PER_PEER = 4;
     /** Issuing policies: every certificate is checked against all of them. */

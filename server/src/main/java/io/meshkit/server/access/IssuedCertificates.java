@@ -1,6 +1,7 @@
 package io.meshkit.server.access;
 
 import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accepts a certificate of the workload CA only if the registry has issued it. The CA's key is on every node that
@@ -20,15 +22,16 @@ public final class IssuedCertificates {
     /** When more are known, all are checked again. */
     private static final int KNOWN_MAX = 10_000;
 
-    private final Path authority;
+    private final @Nullable Path authority;
     private final BiPredicate<String, String> recorded;
     private final Set<X509Certificate> good = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param authority PEM of the workload CA, read for each certificate that is new, so that it can be replaced
+     * @param authority PEM of the workload CA, read for each certificate that is new, so that it can be replaced;
+     *                  null if none is configured
      * @param recorded  whether the registry has issued a certificate with this serial number to this SPIFFE id
      */
-    public IssuedCertificates(Path authority, BiPredicate<String, String> recorded) {
+    public IssuedCertificates(@Nullable Path authority, BiPredicate<String, String> recorded) {
         this.authority = authority;
         this.recorded = recorded;
     }
@@ -50,6 +53,13 @@ public final class IssuedCertificates {
     }
 
     private boolean isOfAuthority(X509Certificate certificate) {
+        // Rotations and shared keys bring workload CAs that are not in the configured file.
+        if (QuorumAuthority.WORKLOADS.hasIssued(certificate)) {
+            return true;
+        }
+        if (authority == null) {
+            return false;
+        }
         try {
             List<X509Certificate> chain = Pem.certificates(Files.readString(authority));
             if (!chain.get(0).getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {

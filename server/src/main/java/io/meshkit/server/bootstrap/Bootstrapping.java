@@ -1,6 +1,7 @@
 package io.meshkit.server.bootstrap;
 
 import io.meshkit.raft.Member;
+import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.verbs.Minting.Minted;
 import io.meshkit.server.verbs.Minting.Minter;
@@ -12,6 +13,7 @@ import io.meshkit.v1.PutIssuingPolicyRequest;
 import io.meshkit.v1.RevokeCertificatesRequest;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.Route.Response;
+import io.omnirelay.transport.tls.TlsWatcher;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +28,9 @@ public final class Bootstrapping {
     /** Open to everybody: it returns only what every TLS client of the registry knows. */
     static final String ANCHOR_PATH = "/meshkit/bootstrap/anchor";
 
+    private final ServerConfig config;
+    private final Supplier<List<Member>> members;
+    private final MemberAuthority authority;
     private final String quorumId;
     private final Trust trust;
     private final JoinTokens tokens;
@@ -40,18 +45,21 @@ public final class Bootstrapping {
         ServerConfig.Bootstrap settings = config.bootstrap();
         this.quorumId = config.clusterId().toString();
         this.trust = new Trust(settings.serverTrust(), "bootstrap.server-trust");
-        MemberAuthority authority = new MemberAuthority(
-                Issuer.ofMembers(settings.memberIssuerCertificate(), settings.memberIssuerKey()),
+        this.config = config;
+        this.members = members;
+        this.authority = new MemberAuthority(
+                Issuer.of(config, CaKind.MEMBER),
                 config.clusterName(),
                 new Trust(config.raftTls().ca(), "tls.raft.ca"),
                 new Trust(config.clientTls().ca(), "tls.client.ca"),
                 trust,
-                members);
+                members,
+                settings.issuedOnly());
         this.tokens = new JoinTokens(random, quorumId, trust, authority);
         this.joins = new Joins(
                 random,
                 quorumId,
-                Issuer.ofWorkloads(settings.issuerCertificate(), settings.issuerKey()),
+                Issuer.of(config, CaKind.WORKLOAD),
                 authority,
                 trust,
                 new PossessionAttestor(quorumId),
@@ -59,6 +67,11 @@ public final class Bootstrapping {
                         .flatMap(member -> endpoint(member).stream())
                         .toList(),
                 new JoinRate(joinsPerSecond, System::nanoTime));
+    }
+
+    /** @param tls loads the files that a rotation changes */
+    public Authorities authorities(Replica replica, TlsWatcher tls, AuthorityCalls others) {
+        return new Authorities(config, replica, members, new OwnAuthorities(config, authority, tls), others);
     }
 
     /** Renews certificates for the other members. */

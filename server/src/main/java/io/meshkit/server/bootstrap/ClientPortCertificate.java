@@ -5,16 +5,14 @@ import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.storage.StoreSnapshot;
-import io.omnirelay.pki.CredentialFiles;
 import io.omnirelay.pki.PeerIdentity;
-import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,31 +35,26 @@ final class ClientPortCertificate {
 
     /** @param issued this member's certificate, which its files hold */
     void follow(X509Certificate issued) throws IOException, GeneralSecurityException {
-        Path certificate = config.clientTls().certificate();
-        Path key = config.clientTls().key();
-        Path directory = certificate.getParent();
-        if (certificate.equals(config.raftTls().certificate())
-                || directory == null
-                || !directory.equals(key.getParent())) {
-            return;
-        }
-        X509Certificate shown = Pem.certificate(TextFiles.read(certificate));
-        if (shown.equals(issued) || !isOurs(shown) || !serves(issued, shown)) {
+        X509Certificate shown = own().orElse(issued);
+        if (shown.equals(issued) || !serves(issued, shown)) {
             return;
         }
         String after = issued.getSerialNumber().toString(16);
-        new CredentialFiles(
-                        directory,
-                        String.valueOf(key.getFileName()),
-                        String.valueOf(certificate.getFileName()),
-                        "client-")
+        MemberCredentials.ofClientPort(config)
                 .replace(
-                        shown.getSerialNumber().toString(16),
-                        after,
+                        shown,
                         TextFiles.read(config.raftTls().key()),
                         TextFiles.read(config.raftTls().certificate()));
         Instant end = issued.getNotAfter().toInstant();
         LOG.info("serving this member's certificate {} to clients, valid until {}", after, end);
+    }
+
+    /** The port's own certificate, if it has one that this class may replace. */
+    Optional<X509Certificate> own() throws IOException, GeneralSecurityException {
+        MemberCredentials files = MemberCredentials.ofClientPort(config);
+        return files.certificate().equals(config.raftTls().certificate()) || !files.isReplaceable()
+                ? Optional.empty()
+                : Optional.of(files.read()).filter(this::isOurs);
     }
 
     /** Whether it was made with the quorum, or is an earlier one that the registry has issued. */
@@ -70,7 +63,7 @@ final class ClientPortCertificate {
                 .spiffeId()
                 .filter(config.spiffeId(config.node())::equals)
                 .isPresent();
-        if (!ofThisNode || QuorumAuthority.CLIENTS.hasIssued(shown)) {
+        if (!ofThisNode || QuorumAuthority.CLIENTS.hasIssued(shown) || ProvisionalCertificate.isOne(shown)) {
             return ofThisNode;
         }
         try (StoreSnapshot view = replica.snapshot()) {

@@ -3,6 +3,7 @@ package io.meshkit.server.bootstrap;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.server.config.ServerConfig;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
@@ -15,11 +16,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.security.GeneralSecurityException;
 import java.security.PublicKey;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,18 +37,23 @@ public final class Issuer {
             PosixFilePermission.OTHERS_READ,
             PosixFilePermission.OTHERS_WRITE);
 
+    private static final Pattern CERTIFICATE =
+            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----");
+
     private final String setting;
     private final String noun;
     private final @Nullable Path certificate;
     private final @Nullable Path key;
+    private final @Nullable ReceivedKeys received;
 
     /**
-     * Both null: this node issues no certificates.
+     * Certificate and key are both null if none is configured.
      *
      * @param setting prefix of the settings that name the files
      * @param noun    name of the key in error messages
      */
-    private Issuer(String setting, String noun, @Nullable Path certificate, @Nullable Path key) {
+    private Issuer(String setting, String noun, @Nullable Path certificate, @Nullable Path key, @Nullable ReceivedKeys received) {
+        this.received = received;
         this.setting = setting;
         this.noun = noun;
         this.certificate = certificate;
@@ -52,11 +61,36 @@ public final class Issuer {
     }
 
     public static Issuer ofWorkloads(@Nullable Path certificate, @Nullable Path key) {
-        return new Issuer("bootstrap.issuer", "issuing key", certificate, key);
+        return new Issuer("bootstrap.issuer", "issuing key", certificate, key, null);
     }
 
     public static Issuer ofMembers(@Nullable Path certificate, @Nullable Path key) {
-        return new Issuer("bootstrap.member-issuer", "issuing key for members", certificate, key);
+        return new Issuer("bootstrap.member-issuer", "issuing key for members", certificate, key, null);
+    }
+
+    /** Signs with the configured key or with one that another member has shared, whichever has the newer CA. */
+    static Issuer of(ServerConfig config, CaKind kind) {
+        ServerConfig.Bootstrap settings = config.bootstrap();
+        Issuer configured = kind == CaKind.MEMBER
+                ? ofMembers(settings.memberIssuerCertificate(), settings.memberIssuerKey())
+                : ofWorkloads(settings.issuerCertificate(), settings.issuerKey());
+        return new Issuer(
+                configured.setting,
+                configured.noun,
+                configured.certificate,
+                configured.key,
+                new ReceivedKeys(config, kind));
+    }
+
+    /** PEM of the CAs by which workloads verify each other. During a rotation there are two. */
+    String trustPem(Ready ready) {
+        X509Certificate own = ready.authority().root().certificate();
+        return received == null
+                ? ready.pem()
+                : received.trusted().stream()
+                        .filter(each -> !each.equals(own))
+                        .map(Pem::encode)
+                        .collect(Collectors.joining("", ready.pem(), ""));
     }
 
     /** A key that is ready to sign. @param pem of the authority, as the file has it */
@@ -102,20 +136,59 @@ public final class Issuer {
 
     /** @throws RegistryException PRECONDITION_FAILED if this node cannot issue; another node may be able to */
     Ready ready() {
-        if (certificate == null || key == null) {
-            throw cannot("has no " + noun, "set " + setting + ".certificate and " + setting + ".key", null);
+        if (received == null || isWithheld()) {
+            return load(certificate, key);
+        }
+        Optional<ReceivedKeys.Key> newest;
+        try {
+            newest = received.newest();
+        } catch (IOException e) {
+            // The configured key does not depend on that directory.
+            newest = Optional.empty();
+        }
+        if (newest.isPresent() && received.position(newest.get().certificate()) >= configuredPosition(received)) {
+            return load(newest.get().file(), newest.get().file());
+        }
+        Ready ready = load(certificate, key);
+        if (received.isRetired(ready.authority().root().certificate())) {
+            throw cannot("has only the " + noun + " of a retired CA", "see: omnirelay quorum ca status", null);
+        }
+        return ready;
+    }
+
+    /** Whether the configuration names a key that the operator has deleted, to keep it off this node. */
+    boolean isWithheld() {
+        return key != null && Files.notExists(key);
+    }
+
+    private int configuredPosition(ReceivedKeys keys) {
+        try {
+            return certificate == null ? -1 : keys.position(Pem.certificate(TextFiles.read(certificate)));
+        } catch (IOException | CertificateException e) {
+            return -1;
+        }
+    }
+
+    private Ready load(@Nullable Path certificateFile, @Nullable Path keyFile) {
+        if (certificateFile == null || keyFile == null) {
+            throw cannot("has no " + noun, "see which members have it: omnirelay quorum ca status", null);
         }
         try {
-            for (PosixFilePermission permission : Files.getPosixFilePermissions(key)) {
+            for (PosixFilePermission permission : Files.getPosixFilePermissions(keyFile)) {
                 if (OTHERS.contains(permission)) {
                     throw cannot(
                             "does not use an " + noun + " that others can read",
-                            "chmod 600 the file of " + setting + ".key",
+                            "chmod 600 the file " + (keyFile.equals(key) ? "of " + setting + ".key" : keyFile.getFileName()),
                             null);
                 }
             }
-            String pem = TextFiles.read(certificate);
-            return new Ready(CertificateAuthority.load(pem, TextFiles.read(key)), pem);
+            // The file may contain the key too, and callers get this text.
+            String pem = CERTIFICATE
+                    .matcher(TextFiles.read(certificateFile))
+                    .results()
+                    .map(block -> block.group() + "\n")
+                    .collect(Collectors.joining());
+            return new Ready(CertificateAuthority.load(pem, TextFiles.read(keyFile)), pem);
         } catch (IOException | GeneralSecurityException e) {
             throw cannot(
                     "cannot use its " + noun,

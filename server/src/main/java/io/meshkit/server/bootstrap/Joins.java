@@ -18,9 +18,12 @@ import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.NodeEndpoint;
 import io.meshkit.v1.RenewCertificateRequest;
 import io.meshkit.v1.WorkloadCertificate;
+import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SigningRequest;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.HexFormat;
 import java.util.List;
@@ -127,6 +130,9 @@ public final class Joins {
                     principal.name() + " is the name of a member of the quorum",
                     "members renew their certificates among themselves");
         }
+        if (!request.getServerCertificate().isEmpty()) {
+            throw decided();
+        }
         return renew(request, principal.caller().credential().getId(), false, issuer.ready());
     }
 
@@ -142,18 +148,37 @@ public final class Joins {
             members.requireMember(node.value());
         }
         Minted minted = renew(request, shown.getSerialNumber().toString(16), true, members.ready());
-        return first.isEmpty()
-                ? minted
-                : new Minted(
-                        ((RenewCertificateRequest) minted.request())
-                                .toBuilder().setFirstCertificate(first.get()).build(),
-                        minted.completion());
+        RenewCertificateRequest.Builder whole = ((RenewCertificateRequest) minted.request())
+                .toBuilder().clearServerCertificate().addAllAddedHosts(addedHosts(request, shown));
+        first.ifPresent(whole::setFirstCertificate);
+        return new Minted(whole.build(), minted.completion());
+    }
+
+    /** The further names under which clients already accept this member. A member cannot choose its names. */
+    private List<String> addedHosts(RenewCertificateRequest request, X509Certificate shown) {
+        if (request.getServerCertificate().isEmpty()) {
+            return List.of();
+        }
+        X509Certificate served;
+        try {
+            served = Pem.certificate(request.getServerCertificate());
+        } catch (CertificateException e) {
+            throw SpiffePaths.invalid("serverCertificate", "it is not a certificate", "send it as PEM");
+        }
+        PeerIdentity member = PeerIdentity.of(shown);
+        PeerIdentity server = PeerIdentity.of(served);
+        return trust.hasIssued(served) && server.spiffeId().equals(member.spiffeId())
+                ? server.hosts().stream()
+                        .filter(host -> !member.hosts().contains(host))
+                        .toList()
+                : List.of();
     }
 
     private Minted renew(RenewCertificateRequest request, String serial, boolean member, Issuer.Ready ready) {
         if (!request.getSerial().isEmpty()
                 || !request.getPublicKeySha256().isEmpty()
-                || request.hasFirstCertificate()) {
+                || request.hasFirstCertificate()
+                || request.getAddedHostsCount() > 0) {
             throw decided();
         }
         rate.take();
@@ -223,7 +248,7 @@ public final class Joins {
                 .setQuorumId(quorumId);
         return member
                 ? complete.setAdmission(members.admission()).build()
-                : complete.setWorkloadTrust(ready.pem()).build();
+                : complete.setWorkloadTrust(issuer.trustPem(ready)).build();
     }
 
     private Timestamp renewAt(WorkloadCertificate decided) {

@@ -23,15 +23,21 @@ public final class MemberAuthority {
     private final Trust clientTrust;
     private final Trust serverTrust;
     private final Supplier<List<Member>> members;
+    private final boolean issuedOnly;
 
-    /** @param members the current ones */
+    /**
+     * @param members    the current ones
+     * @param issuedOnly the setting {@code bootstrap.issuer.issued-only}, which new members inherit
+     */
     public MemberAuthority(
             Issuer issuer,
             String quorumName,
             Trust memberTrust,
             Trust clientTrust,
             Trust serverTrust,
-            Supplier<List<Member>> members) {
+            Supplier<List<Member>> members,
+            boolean issuedOnly) {
+        this.issuedOnly = issuedOnly;
         this.issuer = issuer;
         this.quorumName = quorumName;
         this.memberTrust = memberTrust;
@@ -96,6 +102,7 @@ public final class MemberAuthority {
     MemberAdmission admission() {
         return MemberAdmission.newBuilder()
                 .setQuorumName(quorumName)
+                .setIssuedOnly(issuedOnly)
                 .setMemberTrust(memberTrust.pem())
                 .setClientTrust(clientTrust.pem())
                 .addAllMembers(

@@ -8,15 +8,24 @@ import io.meshkit.server.config.ServerConfig;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Checks {@link OwnCertificate} at intervals, so that it is renewed in time. Thread: its own. */
+/**
+ * At intervals, synchronizes {@link Authorities} and checks {@link OwnCertificate}, so that it is renewed in time.
+ * Thread: its own.
+ */
 public final class MemberRenewal implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberRenewal.class);
+
     private final OwnCertificate certificate;
+    private final Authorities authorities;
     private final NodeClock clock;
     private final Thread thread;
     private volatile boolean closed;
 
-    private MemberRenewal(OwnCertificate certificate, NodeClock clock) {
+    private MemberRenewal(OwnCertificate certificate, Authorities authorities, NodeClock clock) {
+        this.authorities = authorities;
         this.certificate = certificate;
         this.clock = clock;
         this.thread = Thread.ofPlatform().name("member-renewal").daemon().unstarted(this::run);
@@ -27,6 +36,7 @@ public final class MemberRenewal implements AutoCloseable {
             ServerConfig config,
             Replica replica,
             Supplier<List<Member>> members,
+            Authorities authorities,
             RenewalAnswers self,
             RenewalCalls others,
             NodeClock clock) {
@@ -38,7 +48,9 @@ public final class MemberRenewal implements AutoCloseable {
                         self::renew,
                         others,
                         clock::millis,
-                        () -> ThreadLocalRandom.current().nextDouble()),
+                        () -> ThreadLocalRandom.current().nextDouble(),
+                        authorities::memberIssuer),
+                authorities,
                 clock);
         renewal.thread.start();
         return renewal;
@@ -47,10 +59,22 @@ public final class MemberRenewal implements AutoCloseable {
     private void run() {
         while (!closed) {
             try {
+                long wakeUps = authorities.wakeUps();
+                synchronize();
                 long pauseMs = certificate.look();
-                Pause.of(clock, () -> pauseMs);
+                Pause.of(clock, () -> authorities.wakeUps() == wakeUps ? pauseMs : 1);
             } catch (InterruptedException e) {
                 return;
+            }
+        }
+    }
+
+    private void synchronize() {
+        try {
+            authorities.synchronize();
+        } catch (RuntimeException e) {
+            if (!closed) {
+                LOG.error("failed to synchronize the CAs with the other members", e);
             }
         }
     }

@@ -21,12 +21,10 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RenewCertificateRequest;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.CertificateAuthority;
-import io.omnirelay.pki.CredentialFiles;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SigningRequest;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
 import java.security.Signature;
@@ -34,8 +32,10 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.DoubleSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -68,10 +68,14 @@ final class OwnCertificate {
     private final RenewalCalls others;
     private final LongSupplier clockMs;
     private final DoubleSupplier draw;
+    private final Supplier<Optional<CurrentIssuer>> issuer;
     private volatile boolean closed;
     private final ClientPortCertificate clientPort;
     private String dueSerial = "";
     private String complaint = "";
+    /** Why it was last renewed early. It is renewed only once for each reason, even if that does not help. */
+    private String earlyReason = "";
+
     private long dueMs;
     private long endMs;
 
@@ -79,6 +83,7 @@ final class OwnCertificate {
      * @param members the current ones, which may be asked to renew it
      * @param clockMs Unix ms
      * @param draw    in [0, 1)
+     * @param issuer  the current member CA, if it is known
      */
     OwnCertificate(
             ServerConfig config,
@@ -87,7 +92,9 @@ final class OwnCertificate {
             Self self,
             RenewalCalls others,
             LongSupplier clockMs,
-            DoubleSupplier draw) {
+            DoubleSupplier draw,
+            Supplier<Optional<CurrentIssuer>> issuer) {
+        this.issuer = issuer;
         this.config = config;
         this.replica = replica;
         this.members = members;
@@ -159,8 +166,19 @@ final class OwnCertificate {
             dueMs = dueMs(issued);
             endMs = Times.unixMs(issued.getExpiresAt());
         }
-        if (clockMs.getAsLong() >= dueMs) {
-            renew(held, serial);
+        boolean rotates = replica.featureLevel() >= FeatureLevel.AUTHORITIES;
+        Optional<X509Certificate> served = rotates ? clientPort.own() : Optional.empty();
+        Optional<String> early = rotates
+                ? new EarlyRenewal(config)
+                        .reason(held, served, issuer.get().map(CurrentIssuer::certificate))
+                        .filter(reason -> !reason.equals(earlyReason))
+                : Optional.empty();
+        if (early.isPresent() || clockMs.getAsLong() >= dueMs) {
+            renew(held, serial, served.filter(certificate -> EarlyRenewal.hasMoreNames(certificate, held)));
+            early.ifPresent(reason -> {
+                earlyReason = reason;
+                LOG.info("this member's certificate was renewed early, because {}", reason);
+            });
         }
     }
 
@@ -170,22 +188,21 @@ final class OwnCertificate {
         return from + (long) ((Times.unixMs(issued.getExpiresAt()) - from) * share);
     }
 
-    private void renew(X509Certificate held, String serial) throws IOException, GeneralSecurityException {
-        Path certificate = config.raftTls().certificate();
-        Path key = config.raftTls().key();
-        Path directory = certificate.getParent();
-        if (directory == null || !directory.equals(key.getParent())) {
-            throw new IOException("tls.raft.certificate and tls.raft.key are not in one directory");
-        }
+    /** @param served the client port's certificate, if it has names that the new one needs too */
+    private void renew(X509Certificate held, String serial, Optional<X509Certificate> served) throws IOException, GeneralSecurityException {
+        MemberCredentials files = MemberCredentials.ofRaftPort(config);
+        // Fails before a certificate is issued that could not be stored.
+        var unused = files.directory();
         KeyPair keys = CertificateAuthority.newKeys();
-        JoinResponse answer = ask(held, request(serial, keys));
+        JoinResponse answer = ask(held, request(serial, keys).toBuilder()
+                .setServerCertificate(served.map(Pem::encode).orElse(""))
+                .build());
         X509Certificate next = Pem.certificate(answer.getCertificateChain());
         if (!next.getPublicKey().equals(keys.getPublic())) {
             throw new GeneralSecurityException("the response contains a certificate for another key");
         }
         String after = answer.getCertificate().getSerial();
-        new CredentialFiles(directory, String.valueOf(key.getFileName()), String.valueOf(certificate.getFileName()))
-                .replace(serial, after, Pem.encode(keys.getPrivate()), answer.getCertificateChain());
+        files.replace(held, Pem.encode(keys.getPrivate()), answer.getCertificateChain());
         LOG.info(
                 "this member's certificate {} was renewed: {} until {}",
                 serial,
@@ -207,16 +224,21 @@ final class OwnCertificate {
                 .build();
     }
 
-    /** Sends the same request to this node first and then to the others in turn: not every node has the key. */
+    /** Sends the same request to this node first and then to the others in turn, except those without the newest key. */
     private JoinResponse ask(X509Certificate held, RenewCertificateRequest request) {
-        RegistryException last = null;
+        Optional<CurrentIssuer> current = issuer.get();
+        Predicate<NodeId> signs =
+                node -> current.isEmpty() || current.get().holders().contains(node);
+        RegistryException last = RegistryException.of(ErrorCode.PRECONDITION_FAILED, "no member has the key", "");
         try {
-            return self.renew(request, replica.self(), held, Deadline.inMs(ASK_MS));
+            if (signs.test(replica.self())) {
+                return self.renew(request, replica.self(), held, Deadline.inMs(ASK_MS));
+            }
         } catch (RegistryException e) {
             last = e;
         }
         for (Member member : members.get()) {
-            if (closed || member.id().equals(replica.self())) {
+            if (closed || member.id().equals(replica.self()) || !signs.test(member.id())) {
                 continue;
             }
             try {
@@ -228,7 +250,7 @@ final class OwnCertificate {
         throw RegistryException.of(
                 ErrorCode.PRECONDITION_FAILED,
                 "no member could renew it: " + last.getMessage(),
-                "check that a member has bootstrap.member-issuer.* set; otherwise join again under another id",
+                "see which members have the key of the member CA: omnirelay quorum ca status",
                 last);
     }
 

@@ -53,17 +53,37 @@ public final class Trust {
 
     /** Whether one of them has signed the certificate. */
     boolean hasIssued(X509Certificate certificate) {
-        return certificates().stream().anyMatch(authority -> {
-            try {
-                certificate.verify(authority.getPublicKey());
-                return true;
-            } catch (GeneralSecurityException e) {
-                return false;
-            }
-        });
+        return position(certificate) >= 0;
     }
 
-    private List<X509Certificate> certificates() {
+    /**
+     * The index of the certificate in the file or, failing that, of the CA that has signed it; −1 if there is neither.
+     * New CAs are appended, so a higher position means a newer CA.
+     */
+    int position(X509Certificate certificate) {
+        List<X509Certificate> all = certificates();
+        int position = all.indexOf(certificate);
+        for (int i = 0; i < all.size() && position < 0; i++) {
+            if (hasSigned(all.get(i), certificate)) {
+                position = i;
+            }
+        }
+        return position;
+    }
+
+    static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    List<X509Certificate> certificates() {
         try {
             return Pem.certificates(pem());
         } catch (CertificateException e) {

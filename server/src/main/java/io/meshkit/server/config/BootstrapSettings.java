@@ -24,7 +24,7 @@ final class BootstrapSettings {
                             "",
                             "PEM certificate of the workload CA, with which this node signs workload certificates,"
                                     + " followed by its issuer, if any. It must also be in tls.client.ca. Empty: this"
-                                    + " node issues no workload certificates.")
+                                    + " node signs only with a key that another member has shared.")
                     .hazard("if this CA also signs server certificates, anyone who can read this node's disk can"
                             + " impersonate a server"),
             path(KEY, "", "The CA's unencrypted EC key, as PKCS #8 PEM; readable only by its owner (mode 0600).")
@@ -41,12 +41,18 @@ final class BootstrapSettings {
                             "",
                             "PEM certificate of the member CA, with which this node signs member certificates. It must"
                                     + " be in tls.raft.ca and bootstrap.server-trust of every node and be trusted by"
-                                    + " clients, and must not be in tls.client.ca. Empty: this node issues no member"
-                                    + " certificates.")
+                                    + " clients, and must not be in tls.client.ca. Empty: this node signs only with a key"
+                                    + " that another member has shared.")
                     .hazard("in tls.client.ca it would let anyone with its key create administrators, so the node then"
                             + " refuses to issue certificates"),
             path(MEMBER_KEY, "", "The CA's unencrypted EC key, as PKCS #8 PEM; readable only by its owner (mode 0600).")
                     .hazard("anyone with this key can impersonate any member until the CA is replaced"),
+            toggle(
+                            "bootstrap.share-issuing-keys",
+                            true,
+                            "Whether this member fetches the keys of the workload CA and the member CA from the other"
+                                    + " members, and gives them its own. It stores them next to tls.raft.key.")
+                    .hazard("false: the quorum can lose its last issuer when members are replaced"),
             path(
                     TRUST,
                     "",
@@ -84,6 +90,7 @@ final class BootstrapSettings {
                 values.on("bootstrap.issuer.issued-only"),
                 memberCertificate,
                 memberKey,
+                values.on("bootstrap.share-issuing-keys"),
                 trust == null ? values.path("tls.client.ca") : trust,
                 (int) values.number("bootstrap.member-renew-percent"),
                 values.number("bootstrap.joins-per-second"));

@@ -161,6 +161,7 @@ public record ServerConfig(
             boolean issuedOnly,
             @Nullable Path memberIssuerCertificate,
             @Nullable Path memberIssuerKey,
+            boolean sharesKeys,
             Path serverTrust,
             int memberRenewPercent,
             long joinsPerSecond) {}

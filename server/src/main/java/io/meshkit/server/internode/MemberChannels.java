@@ -117,6 +117,11 @@ public final class MemberChannels implements AutoCloseable {
         }
     }
 
+    /** Makes later calls use new connections, which present this node's current certificate. Calls in progress go on. */
+    public void renewConnections() {
+        links.values().forEach(link -> link.channel().enterIdle());
+    }
+
     private void look() {
         try {
             lookAtAll();

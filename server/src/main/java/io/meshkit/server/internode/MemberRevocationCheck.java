@@ -11,13 +11,13 @@ import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.RevocationCheck;
+import io.meshkit.server.bootstrap.FirstCertificates;
 import io.meshkit.server.experiments.Disturbance;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.MemberIdentity;
 import io.meshkit.v1.QuorumMemberRecord.State;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.PeerIdentity;
-import io.omnirelay.pki.QuorumAuthority;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Map;
@@ -159,7 +159,7 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
                 return Standing.REVOKED;
             }
             WorkloadCertificate issued = CERTIFICATE.get(view, CERTIFICATE.ref(serial));
-            if (issued == null && node.isPresent() && QuorumAuthority.FIRST_MEMBERS.hasIssued(certificate)) {
+            if (issued == null && node.isPresent() && FirstCertificates.isOne(certificate)) {
                 // It has no record, and is older than any revocation of its SPIFFE id.
                 issued = WorkloadCertificate.newBuilder()
                         .setSpiffeId(prefix + node.get().value())

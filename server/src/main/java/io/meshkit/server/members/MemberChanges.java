@@ -42,6 +42,7 @@ public final class MemberChanges {
     private final Replica replica;
     private final MemberDirectory directory;
     private final MemberCalls calls;
+    private final IssuerGuard issuers;
     private final MemberNotes notes;
     private final Executor executor;
     private final LongSupplier clockMs;
@@ -50,7 +51,8 @@ public final class MemberChanges {
 
     /** @param executor virtual threads: changes block */
     public MemberChanges(
-            Replica replica, MemberDirectory directory, MemberCalls calls, Executor executor, LongSupplier clockMs) {
+            Replica replica, MemberDirectory directory, MemberCalls calls, IssuerGuard issuers, Executor executor, LongSupplier clockMs) {
+        this.issuers = issuers;
         this.replica = replica;
         this.directory = directory;
         this.calls = calls;
@@ -84,7 +86,7 @@ public final class MemberChanges {
                 Asked asked =
                         new Asked(request.getPrincipal(), request.getRemove().getOptions());
                 NodeId leaver = MemberRequests.node("node", request.getRemove().getNode());
-                yield start("remove", leaver, null, () -> remove(asked, leaver));
+                yield start("remove", leaver, null, () -> remove(asked, leaver, request.getRemove().getForce()));
             }
             case REPLACE -> {
                 Asked asked =
@@ -95,7 +97,7 @@ public final class MemberChanges {
                 yield start("replace", joiner.id(), leaver, () -> {
                     requireRemovable(leaver, replica.membership());
                     add(asked, joiner);
-                    remove(asked, leaver);
+                    remove(asked, leaver, request.getReplace().getForce());
                 });
             }
             case CHANGE_NOT_SET ->
@@ -170,6 +172,7 @@ public final class MemberChanges {
             throw e;
         }
         note(asked, joiner, State.MEMBER);
+        issuers.added(joiner.id());
         LOG.info("{} is a member and votes", joiner.id());
     }
 
@@ -228,7 +231,7 @@ public final class MemberChanges {
 
     // --- Removing ---
 
-    private void remove(Asked asked, NodeId leaver) {
+    private void remove(Asked asked, NodeId leaver, boolean force) {
         phase("leaving", "");
         Membership now = stable();
         Optional<QuorumMemberRecord> noted = notes.find(leaver);
@@ -241,6 +244,9 @@ public final class MemberChanges {
             return;
         }
         Member member = requireRemovable(leaver, now);
+        if (!force) {
+            issuers.requireAnotherIssuer(leaver);
+        }
         note(asked, member, State.LEAVING);
         try {
             Waits.await(replica.changeMembers(now, now.without(leaver)), MemberRequests.NO_LIMIT);

@@ -4,16 +4,19 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ChangeMembersRequest;
 import io.meshkit.internal.v1.FinalizeRequest;
+import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.bootstrap.AuthorityCalls;
 import io.meshkit.server.leases.LeaseCalls;
 import io.meshkit.server.members.MemberCalls;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderCalls;
 import io.meshkit.server.wiring.MemberClients;
+import io.meshkit.v1.AuthorityKind;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -26,6 +29,7 @@ import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ListLeasesResponse;
 import io.meshkit.v1.ListQuorumMembersResponse;
+import io.meshkit.v1.MemberAuthorities;
 import io.meshkit.v1.ReleaseExpiryGuardRequest;
 import io.meshkit.v1.ReleaseExpiryGuardResponse;
 import io.meshkit.v1.TransferLeadershipRequest;
@@ -34,13 +38,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The other members of a node that has none: every call fails as unreachable. */
-final class NoMemberClients implements LeaderCalls, Leadership.MemberCalls, MemberCalls, LeaseCalls {
+final class NoMemberClients implements LeaderCalls, Leadership.MemberCalls, MemberCalls, LeaseCalls, AuthorityCalls {
     static final MemberClients OTHERS = others(new NoMemberClients());
 
     private NoMemberClients() {}
 
     private static MemberClients others(NoMemberClients nobody) {
-        return new MemberClients(nobody, nobody, nobody, nobody);
+        return new MemberClients(nobody, nobody, nobody, nobody, nobody);
     }
 
     private static <T> CompletableFuture<T> notThere(NodeId member) {
@@ -130,5 +134,20 @@ final class NoMemberClients implements LeaderCalls, Leadership.MemberCalls, Memb
     public CompletableFuture<ReleaseExpiryGuardResponse> release(
             NodeId leader, ReleaseExpiryGuardRequest request, long deadlineMs) {
         return notThere(leader);
+    }
+
+    @Override
+    public CompletableFuture<MemberAuthorities> report(NodeId member, boolean synchronize, long timeoutMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<IssuingKey> fetchKey(NodeId member, AuthorityKind kind, long timeoutMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<MemberAuthorities> storeKey(NodeId member, IssuingKey key, long timeoutMs) {
+        return notThere(member);
     }
 }

@@ -33,6 +33,8 @@ final class CallFamilies {
             gauge("meshkit_access_admin_seconds", "Time until the last admin access expires; +Inf with a certificate."),
             gauge("meshkit_access_ending", "Tokens and bindings that expire within a week, excluding short-lived ones.")
                     .by("kind"),
+            gauge("meshkit_issuing_key", "1 if this node can sign with the CA, 0 if not; NaN without such a CA.")
+                    .by("ca"),
             gauge("meshkit_jwt_keys", "Keys of the JWT issuer that are accepted."),
             gauge("meshkit_jwt_keys_age_seconds", "Time since the JWT issuer's keys were fetched."),
             counter("meshkit_jwt_keys_fetched_total", "Attempts to fetch the JWT issuer's keys.")

@@ -18,6 +18,7 @@ import io.meshkit.server.admission.AdmissionLimits;
 import io.meshkit.server.admission.ListInterceptor;
 import io.meshkit.server.admission.ListLimits;
 import io.meshkit.server.admission.ListQueue;
+import io.meshkit.server.bootstrap.AuthorityVerbs;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.compat.ControlServices;
 import io.meshkit.server.config.ConfigException;
@@ -331,6 +332,7 @@ public final class ClientService {
                         replication().handlers(),
                         services.handlers(),
                         new ProbeVerbs(node.probes()).handlers(),
+                        new AuthorityVerbs(config, answers.authorities(), answers.proposals(), clock).handlers(),
                         new ReloadVerbs(config.node(), reloader).handlers(),
                         new CapacityVerbs(
                                         replica,

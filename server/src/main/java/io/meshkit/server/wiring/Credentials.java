@@ -38,7 +38,7 @@ record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwt
     }
 
     private static @Nullable IssuedCertificates issued(ServerConfig.Bootstrap bootstrap, AccessState access) {
-        return bootstrap.issuerCertificate() == null || !bootstrap.issuedOnly()
+        return !bootstrap.issuedOnly()
                 ? null
                 : new IssuedCertificates(bootstrap.issuerCertificate(), access::hasIssued);
     }

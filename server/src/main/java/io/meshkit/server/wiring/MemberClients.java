@@ -1,5 +1,6 @@
 package io.meshkit.server.wiring;
 
+import io.meshkit.server.bootstrap.AuthorityCalls;
 import io.meshkit.server.leases.LeaseCalls;
 import io.meshkit.server.members.MemberCalls;
 import io.meshkit.server.verbs.Leadership;
@@ -12,6 +13,7 @@ import io.meshkit.server.verbs.leader.LeaderCalls;
  * @param leadership for handing over the leadership
  * @param members    for membership
  * @param leases     of the leader
+ * @param authorities for CAs and issuing keys
  */
 public record MemberClients(
-        LeaderCalls leader, Leadership.MemberCalls leadership, MemberCalls members, LeaseCalls leases) {}
+        LeaderCalls leader, Leadership.MemberCalls leadership, MemberCalls members, LeaseCalls leases, AuthorityCalls authorities) {}

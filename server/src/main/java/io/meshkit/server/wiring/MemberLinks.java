@@ -3,6 +3,7 @@ package io.meshkit.server.wiring;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.internode.GrpcAuthorityCalls;
 import io.meshkit.server.internode.GrpcLeaseCalls;
 import io.meshkit.server.internode.GrpcPeerRpc;
 import io.meshkit.server.internode.MemberChannels;
@@ -31,10 +32,13 @@ public record MemberLinks(
         ServerConfig config = node.config();
         MemberRevocationCheck standing = new MemberRevocationCheck(config.spiffeId(""), node.disturbance());
         MemberTls tls = MemberTls.open(config, standing);
-        node.measure(node.certificates().watch("members", MemberTls.files(config), true, tls::use));
         MemberDirectory directory = new MemberDirectory(config);
         MemberChannels channels =
                 node.closing().add("channels to members", MemberChannels.open(directory, tls, node.executor()));
+        node.measure(node.certificates().watch("members", MemberTls.files(config), true, material -> {
+            tls.use(material);
+            channels.renewConnections();
+        }));
         return new MemberLinks(
                 standing,
                 tls,
@@ -49,7 +53,7 @@ public record MemberLinks(
 
     /** What the node asks of the other members. */
     public MemberClients others() {
-        return new MemberClients(calls, calls, calls, new GrpcLeaseCalls(channels));
+        return new MemberClients(calls, calls, calls, new GrpcLeaseCalls(channels), new GrpcAuthorityCalls(channels));
     }
 
     /** From now on the replica's state says who the members are and whose certificates hold. */

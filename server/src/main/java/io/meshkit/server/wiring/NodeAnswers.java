@@ -5,7 +5,9 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.access.AccessEnds;
 import io.meshkit.server.access.AdminHorizon;
 import io.meshkit.server.access.Principal;
+import io.meshkit.server.bootstrap.Authorities;
 import io.meshkit.server.bootstrap.Bootstrapping;
+import io.meshkit.server.bootstrap.LastIssuer;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.leases.LeaseAnswers;
 import io.meshkit.server.members.MemberAnswers;
@@ -41,6 +43,7 @@ public record NodeAnswers(
         LeaseAnswers leases,
         LeaderProposals proposals,
         Bootstrapping bootstrapping,
+        Authorities authorities,
         SecureRandom random) {
     /** How long a leader tries to hand over its leadership. */
     public static final long HAND_OVER_MS = 8_000;
@@ -77,6 +80,13 @@ public record NodeAnswers(
         AccessEnds.register(node.metrics(), replica, node.clock()::millis);
         SecureRandom random = new SecureRandom();
         LeaderLog log = new LeaderLog(replica, disk, clients.regions()::requireCurrent);
+        Bootstrapping bootstrapping = new Bootstrapping(
+                node.config(),
+                random,
+                directory::members,
+                node.liveNumber("joins", now -> now.bootstrap().joinsPerSecond()));
+        Authorities authorities = bootstrapping.authorities(replica, node.certificates(), others.authorities());
+        authorities.register(node.metrics());
         return new NodeAnswers(
                 replica,
                 log,
@@ -106,16 +116,13 @@ public record NodeAnswers(
                 new MemberAnswers(
                         replica,
                         directory,
-                        new MemberChanges(replica, directory, others.members(), node.executor(), node.clock()::millis),
+                        new MemberChanges(replica, directory, others.members(), new LastIssuer(authorities), node.executor(), node.clock()::millis),
                         node.version()),
                 new Upgrades(replica, others.members()::members, node.version()),
                 new LeaseAnswers(replica.self(), clients.lessor(), clients.regions()::requireOwn),
                 new LeaderProposals(replica, others.leader(), retry, log),
-                new Bootstrapping(
-                        node.config(),
-                        random,
-                        directory::members,
-                        node.liveNumber("joins", now -> now.bootstrap().joinsPerSecond())),
+                bootstrapping,
+                authorities,
                 random);
     }
 }

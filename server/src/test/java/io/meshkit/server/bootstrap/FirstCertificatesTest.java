@@ -32,6 +32,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -87,7 +88,7 @@ class FirstCertificatesTest {
                 (node, request, timeoutMs) ->
                         CompletableFuture.failedFuture(RegistryException.of(ErrorCode.NO_LEADER, "is down", "")),
                 () -> clockMs,
-                () -> 0);
+                () -> 0, Optional::empty);
         // The log's time begins in 1970.
         replica.pass(clockMs);
     }

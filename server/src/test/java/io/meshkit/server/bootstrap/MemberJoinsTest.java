@@ -93,7 +93,8 @@ class MemberJoinsTest {
                 new Trust(members, "tls.raft.ca"),
                 new Trust(clients, "tls.client.ca"),
                 new Trust(servers, "bootstrap.server-trust"),
-                () -> List.of(Member.voter(new NodeId("node-1"), "10.0.0.1", 9442)));
+                () -> List.of(Member.voter(new NodeId("node-1"), "10.0.0.1", 9442)),
+                true);
     }
 
     private Joins joins() {

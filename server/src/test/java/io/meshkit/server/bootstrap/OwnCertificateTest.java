@@ -42,6 +42,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -137,7 +138,7 @@ class OwnCertificateTest {
                     return CompletableFuture.supplyAsync(() -> answerOf(member, request), Runnable::run);
                 },
                 () -> clockMs,
-                () -> draw);
+                () -> draw, Optional::empty);
     }
 
     private JoinResponse answerOf(NodeId member, RenewCertificateRequest request) {
@@ -345,7 +346,7 @@ class OwnCertificateTest {
                 },
                 (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
                 () -> clockMs,
-                () -> draw);
+                () -> draw, Optional::empty);
         passed(0.7);
 
         assertThat(certificate.look()).isEqualTo(OwnCertificate.PAUSE_MS_MAX);
@@ -384,7 +385,7 @@ class OwnCertificateTest {
                 },
                 (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
                 () -> clockMs,
-                () -> draw);
+                () -> draw, Optional::empty);
         cutOff.look();
         assertThat(issued(asked.getFirst())).as("decided").isNotNull();
         assertThat(serial()).isEqualTo(SERIAL);
@@ -406,7 +407,7 @@ class OwnCertificateTest {
                         .build(),
                 (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
                 () -> clockMs,
-                () -> draw);
+                () -> draw, Optional::empty);
 
         assertThat(certificate.look()).isEqualTo(OwnCertificate.PAUSE_MS_MAX);
 

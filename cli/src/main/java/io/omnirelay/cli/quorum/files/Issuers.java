@@ -1,11 +1,14 @@
 package io.omnirelay.cli.quorum.files;
 
 import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.List;
 
 /** The two CAs with which nodes issue certificates. Each of the first nodes has their keys, and so does the operator. */
 record Issuers(CertificateAuthority workloads, CertificateAuthority members) {
@@ -31,7 +34,16 @@ record Issuers(CertificateAuthority workloads, CertificateAuthority members) {
     static CertificateAuthority authority(Path tls, String name) throws IOException {
         Path key = tls.resolve(name + ".key");
         try {
-            return CertificateAuthority.load(Files.readString(tls.resolve(name + ".pem")), Files.readString(key));
+            List<X509Certificate> all = Pem.certificates(Files.readString(tls.resolve(name + ".pem")));
+            // During a rotation, the key belongs to a later CA of the file.
+            for (X509Certificate later : all.subList(1, all.size())) {
+                try {
+                    return CertificateAuthority.load(Pem.encode(later), Files.readString(key));
+                } catch (GeneralSecurityException e) {
+                    continue;
+                }
+            }
+            return CertificateAuthority.load(Pem.encode(all.getFirst()), Files.readString(key));
         } catch (GeneralSecurityException e) {
             throw new IOException(key + " cannot be used: " + e.getMessage(), e);
         }

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the nodes in a quorum's directory need to talk to other regions: a certificate to call them with, trust in their
@@ -53,15 +54,16 @@ public record LinkFiles(Layout layout) {
                         ErrorCode.INVALID_REQUEST, file + " cannot be read: " + FileTrouble.reason(e), hint, e);
             }
             // The quorum's own CAs come first, followed by those of the regions that it trusts.
-            if (all.size() < 2
-                    || !isRoot(all.get(0), QuorumAuthority.CLIENTS)
-                    || !isRoot(all.get(1), QuorumAuthority.MEMBERS)) {
+            String id = QuorumAuthority.CLIENTS.quorumId(all.getFirst()).orElse("");
+            List<X509Certificate> clients = all.stream().filter(ca -> QuorumAuthority.CLIENTS.generation(id, ca) > 0).toList();
+            List<X509Certificate> members = all.stream().filter(ca -> QuorumAuthority.MEMBERS.generation(id, ca) > 0).toList();
+            if (!isRoot(all.getFirst(), QuorumAuthority.CLIENTS) || clients.isEmpty() || members.isEmpty()) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         file + " does not begin with a quorum's client CA and member CA",
                         hint);
             }
-            return new Authorities(all.getFirst(), all.subList(0, 2));
+            return new Authorities(clients.getLast(), Stream.concat(clients.stream(), members.stream()).toList());
         }
 
         private static boolean isRoot(X509Certificate certificate, QuorumAuthority kind) {

@@ -45,9 +45,9 @@ record NodeYaml(String quorumId, String quorumName, NodeSpec node, List<String> 
                 """ + log();
     }
 
-    /** For a node that joins. It has one certificate for all its ports, and issues none. */
-    String ofJoiner() {
-        return top("join", "member", "member") + log();
+    /** For a node that joins. It has one certificate for all its ports, and gets issuing keys from the members. */
+    String ofJoiner(boolean issuedOnly) {
+        return top("join", "member", "member") + (issuedOnly ? "  issuer: {issued-only: true}\n" : "") + log();
     }
 
     private String top(String initialState, String client, String raft) {

@@ -3,6 +3,7 @@ package io.meshkit.client.internal.calls;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.options.VerbKind;
+import io.meshkit.v1.AuthorityServiceGrpc;
 import io.meshkit.v1.ExperimentServiceGrpc;
 import io.meshkit.v1.GetBindingRequest;
 import io.meshkit.v1.GrantAccessRequest;
@@ -29,6 +30,7 @@ public enum Reach {
 
     private static final Set<String> OWN_SERVICES = Set.of(
             QuorumServiceGrpc.SERVICE_NAME,
+            AuthorityServiceGrpc.SERVICE_NAME,
             TransportServiceGrpc.SERVICE_NAME,
             SettingsServiceGrpc.SERVICE_NAME,
             SnapshotServiceGrpc.SERVICE_NAME,

@@ -1,0 +1,127 @@
+package io.omnirelay.cli.quorum;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.Authority;
+import io.meshkit.v1.AuthorityServiceGrpc;
+import io.meshkit.v1.GetServerTrustRequest;
+import io.meshkit.v1.ListAuthoritiesRequest;
+import io.meshkit.v1.ListAuthoritiesResponse;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.doctor.Finding;
+import io.omnirelay.cli.doctor.IssuerChecks;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.quorum.files.AdminCertificate;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.pki.AuthorityFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay quorum ca}. */
+@Command(
+        name = "ca",
+        description = "The quorum's certificate authorities: shows and rotates them while it runs.",
+        synopsisSubcommandLabel = "COMMAND",
+        addMethodSubcommands = false)
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+@IgnoredOptions("--consistency")
+final class CaCommand {
+    private record Row(String node, Authority authority) {}
+
+    private static final Table<Row> TABLE = Table.<Row>builder()
+            .text("NODE", Row::node)
+            .text("CA", row -> row.authority().getSubject())
+            .text("EXPIRES", row -> Timestamps.toString(row.authority().getExpiresAt()))
+            .text("ISSUES", row -> row.authority().getIssues() ? "yes" : "no")
+            .text("IN-USE", row -> row.authority().getInUse() ? "yes" : "no")
+            .build();
+
+    @ParentCommand
+    QuorumCommand quorum;
+
+    static ListAuthoritiesResponse list(Session session) {
+        return session.call(AuthorityServiceGrpc.getListAuthoritiesMethod(), ListAuthoritiesRequest.getDefaultInstance());
+    }
+
+    @Command(description = "Shows the CAs that each member trusts, and those that it issues certificates with.")
+    int status() {
+        try (Session session = quorum.session()) {
+            ListAuthoritiesResponse response = list(session);
+            Streams streams = quorum.streams();
+            switch (quorum.global().format()) {
+                case JSON -> streams.out().println(Json.of(response));
+                case YAML -> streams.out().print(Json.yamlOf(response));
+                case TABLE -> {
+                    Table<Row>.Printer printer = TABLE.printer(streams);
+                    response.getMembersList().forEach(member -> member.getAuthoritiesList().forEach(each -> printer.add(new Row(member.getNode(), each))));
+                    printer.finish();
+                    IssuerChecks.of(response).stream()
+                            .filter(finding -> finding.result() != Finding.Result.WELL)
+                            .forEach(finding -> streams.err().println("note: " + Visible.line(finding.line())));
+                }
+            }
+        }
+        return 0;
+    }
+
+    @Command(
+            description = "Replaces a CA without downtime. Repeat the command until it exits with 0.",
+            footer = {"", "It exits with 6 while it waits for workloads or clients. Unused join tokens stop working when", "the client CA or the member CA is rotated."})
+    int rotate(
+            @Parameters(paramLabel = "CA", description = "client, workload, member or raft.") String name,
+            @Option(names = "--clients-ready", description = "Confirms that all clients have their new files.") boolean clientsReady,
+            @Option(names = "--force", description = "Do not wait for workloads to renew their certificates.") boolean force,
+            @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "", description = "Why, for the audit history.") String reason)
+            throws IOException, InterruptedException {
+        CaRotation.Kind kind = Stream.of(CaRotation.Kind.values())
+                .filter(each -> each.toString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.INVALID_REQUEST, "CA: '" + name + "' is not a CA of the quorum", "Specify client, workload, member or raft."));
+        try (Session session = quorum.session()) {
+            new CaRotation(session, layout(), kind, quorum.streams(), clientsReady, force, reason).run();
+        }
+        return done("the " + kind + " CA was rotated");
+    }
+
+    @Command(description = "Replaces the CA file of a context with the CAs of the quorum's servers. Any credential may.")
+    int fetch() throws IOException {
+        try (Session session = quorum.session()) {
+            Path file = session.context().ca();
+            String pem = session.call(AuthorityServiceGrpc.getGetServerTrustMethod(), GetServerTrustRequest.getDefaultInstance()).getServerTrust();
+            if (file == null || pem.isEmpty()) {
+                return done("there is no CA file to update");
+            }
+            AuthorityFile.replace(file, pem);
+            return done(file + " has the quorum's current CAs");
+        }
+    }
+
+    @Command(name = "renew-admin", description = "Renews the administrator's certificate with a new key, even if it has expired. Needs tls/ca.key.")
+    int renewAdmin() throws IOException {
+        X509Certificate renewed = new AdminCertificate(layout(), Session.load(quorum.meant().readable())).renew();
+        return done("the administrator's certificate is valid until " + renewed.getNotAfter().toInstant());
+    }
+
+    private Layout layout() {
+        return Layout.of(quorum.meant().directory());
+    }
+
+    private int done(String result) {
+        Format format = quorum.global().format();
+        quorum.streams().out().print(format == Format.TABLE ? result + "\n" : Json.in(format, "{\"result\": " + Json.quote(result) + "}"));
+        return 0;
+    }
+}

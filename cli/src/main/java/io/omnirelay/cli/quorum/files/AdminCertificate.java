@@ -1,0 +1,78 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.WhoAmIRequest;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.CredentialFiles;
+import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.QuorumAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The certificate of the client CA that a context authenticates with. */
+public record AdminCertificate(Layout layout, ClientContext context) {
+
+    /** Empty if the context has no certificate, or one of another CA. */
+    public Optional<X509Certificate> current() throws IOException {
+        Path file = context.certificate();
+        return file == null
+                ? Optional.empty()
+                : Optional.of(RecoveredFiles.certificate(file)).filter(QuorumAuthority.CLIENTS::hasIssued);
+    }
+
+    /** Replaces the key and the certificate, but only after the quorum has accepted the new ones. */
+    public X509Certificate renew() throws IOException {
+        Optional<X509Certificate> held = current();
+        if (held.isEmpty() || !Files.exists(layout.tls("ca.key"))) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    held.isEmpty() ? "this context has no certificate of the client CA" : layout.tls("ca.key") + " does not exist",
+                    "Name the directory that quorum init or quorum up created. If the CA's key is lost: omnirelay quorum ca rotate client");
+        }
+        Path certificate = Objects.requireNonNull(context.certificate());
+        Path key = Objects.requireNonNull(context.key());
+        Path directory = Layout.directoryOf(certificate);
+        if (!directory.equals(Layout.directoryOf(key)) || certificate.equals(key)) {
+            throw new IOException(certificate + " and its key must be two files in one directory");
+        }
+        String spiffeId = PeerIdentity.of(held.get()).spiffeId().orElseThrow(() -> new IOException(certificate + " has no SPIFFE id"));
+        Credential next = Issuers.authority(layout.tls(), "ca")
+                .issue(CertificateRequest.forClient("admin", spiffeId, QuorumFiles.VALIDITY));
+        tryOut(next, directory.resolve(".admin-trial"));
+        new CredentialFiles(directory, String.valueOf(key.getFileName()), String.valueOf(certificate.getFileName()), "admin-")
+                .replace(
+                        held.get().getSerialNumber().toString(16),
+                        next.certificate().getSerialNumber().toString(16),
+                        next.privateKeyPem(),
+                        next.certificatePem());
+        return next.certificate();
+    }
+
+    private void tryOut(Credential next, Path trial) throws IOException {
+        try {
+            QuorumFiles.write(trial.resolve("admin.pem"), next.certificatePem());
+            QuorumFiles.write(trial.resolve("admin.key"), next.privateKeyPem());
+            ClientContext renewed = new ClientContext(context.name(), context.clusterId(), context.endpoints(), context.ca(),
+                    trial.resolve("admin.pem"), trial.resolve("admin.key"), null, context.transport());
+            try (MeshKitClient client = renewed.toBuilder().followPrimary(false).build()) {
+                var unused = client.call(
+                        QuorumServiceGrpc.getWhoAmIMethod(),
+                        WhoAmIRequest.getDefaultInstance(),
+                        new CallSettings(Duration.ofSeconds(10), null, false));
+            }
+        } finally {
+            QuorumFiles.delete(trial);
+        }
+    }
+}

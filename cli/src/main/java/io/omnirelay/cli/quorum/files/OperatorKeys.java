@@ -1,0 +1,78 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.client.ClientContext;
+import io.omnirelay.pki.AuthorityFile;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.QuorumAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The CAs and keys in an administrator's directory, as a rotation keeps them up to date. Every step can be repeated. */
+public record OperatorKeys(Layout layout, ClientContext context, QuorumAuthority kind, String quorumId) {
+
+    private String name() {
+        return switch (kind) {
+            case CLIENTS -> "ca";
+            case FIRST_MEMBERS -> "raft-ca";
+            case WORKLOADS -> "issuer";
+            case MEMBERS -> "member-issuer";
+        };
+    }
+
+    /** The CA of the rotation in that directory. It is created and saved first if no rotation is in progress. */
+    public Credential pending(Path directory, int generation) throws IOException {
+        if (!Files.exists(directory.resolve("next.pem"))) {
+            Credential next =
+                    kind.create(quorumId, generation, QuorumFiles.CA_VALIDITY).root();
+            QuorumFiles.delete(directory);
+            QuorumFiles.write(directory.resolve("next.key"), next.privateKeyPem());
+            QuorumFiles.write(directory.resolve("next.pem"), next.certificatePem());
+        }
+        return Issuers.authority(directory, "next").root();
+    }
+
+    private List<AuthorityFile> trustFiles() {
+        List<Path> files = new ArrayList<>();
+        if (kind == QuorumAuthority.CLIENTS || kind == QuorumAuthority.MEMBERS) {
+            files.add(layout.tls("ca.pem"));
+            Optional.ofNullable(context.ca()).ifPresent(files::add);
+        }
+        if (kind == QuorumAuthority.FIRST_MEMBERS || kind == QuorumAuthority.MEMBERS) {
+            files.add(layout.tls("raft-ca.pem"));
+        }
+        return files.stream()
+                .filter(Files::exists)
+                .map(file -> new AuthorityFile(file, kind, quorumId))
+                .toList();
+    }
+
+    public void trust(X509Certificate next) throws IOException {
+        for (AuthorityFile file : trustFiles()) {
+            file.add(next);
+        }
+    }
+
+    /** Keeps the new key. A key that the nodes have is kept only in place of a former copy. */
+    public void keep(Credential next) throws IOException {
+        Path key = layout.tls(name() + ".key");
+        Path certificate = layout.tls(name() + ".pem");
+        if (kind.isOnNodes() && !Files.exists(key)) {
+            return;
+        }
+        if (kind.isOnNodes() || !Files.exists(certificate)) {
+            QuorumFiles.write(certificate, next.certificatePem());
+        }
+        QuorumFiles.write(key, next.privateKeyPem());
+    }
+
+    public void retireBefore(X509Certificate next) throws IOException {
+        for (AuthorityFile file : trustFiles()) {
+            file.retireBefore(kind.generation(quorumId, next));
+        }
+    }
+}

@@ -1,0 +1,212 @@
+package io.meshkit.server.bootstrap;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.internal.v1.IssuingKey;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.Authority;
+import io.meshkit.v1.AuthorityKind;
+import io.meshkit.v1.MemberAuthorities;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps this member's CAs and issuing keys in step with those of the other members, so that they outlive every single
+ * member. A member trusts each successor of a CA that another member trusts, drops the CAs that another member has
+ * retired, and fetches the key of the newest issuing CA. Generations only grow, so a member with old files catches up
+ * and cannot bring a retired CA back. Thread: any number; blocks.
+ */
+public final class Authorities {
+    private static final Logger LOG = LoggerFactory.getLogger(Authorities.class);
+    private static final long ASK_MS = 2_000;
+    /** Covers the calls that the asked member makes itself. */
+    private static final long SYNCHRONIZE_MS = 4 * ASK_MS;
+
+    private final ServerConfig config;
+    private final Replica replica;
+    private final Supplier<List<Member>> members;
+    private final OwnAuthorities own;
+    private final AuthorityCalls calls;
+    private final AtomicLong wakeUps = new AtomicLong();
+    private volatile Optional<CurrentIssuer> memberIssuer = Optional.empty();
+    private volatile List<String> problems = List.of();
+
+    Authorities(
+            ServerConfig config,
+            Replica replica,
+            Supplier<List<Member>> members,
+            OwnAuthorities own,
+            AuthorityCalls calls) {
+        this.config = config;
+        this.replica = replica;
+        this.members = members;
+        this.own = own;
+        this.calls = calls;
+    }
+
+    OwnAuthorities own() {
+        return own;
+    }
+
+    /** Keys spread only after an upgrade is finalized, so that operators can opt out first. */
+    boolean isEnabled() {
+        return replica.featureLevel() >= FeatureLevel.AUTHORITIES;
+    }
+
+    /** The current member CA, as of the last synchronization. */
+    Optional<CurrentIssuer> memberIssuer() {
+        return memberIssuer;
+    }
+
+    /** Grows whenever this member should check its own certificate without delay. */
+    long wakeUps() {
+        return wakeUps.get();
+    }
+
+    /** This member's report. */
+    public MemberAuthorities report(boolean synchronize) {
+        if (synchronize) {
+            synchronize();
+            wakeUps.incrementAndGet();
+        }
+        return own.report(synchronize).toBuilder().addAllProblems(problems).build();
+    }
+
+    /** As {@link OwnAuthorities#share}. */
+    public IssuingKey share(AuthorityKind kind) {
+        return own.share(CaKind.of(kind));
+    }
+
+    /** As {@link OwnAuthorities#store}. */
+    public MemberAuthorities store(IssuingKey key) {
+        own.store(key);
+        return report(false);
+    }
+
+    /** Hands the key of a rotation to a member. */
+    void give(NodeId member, IssuingKey key) {
+        if (member.equals(replica.self())) {
+            own.store(key);
+        } else {
+            var unused = Waits.await(calls.storeKey(member, key, ASK_MS), Deadline.inMs(ASK_MS));
+        }
+    }
+
+    /** The reports of all members. That of a member that does not answer has an error. */
+    List<MemberAuthorities> reports(boolean synchronize) {
+        List<CompletableFuture<MemberAuthorities>> asked = members.get().stream()
+                .map(Member::id)
+                .filter(member -> !member.equals(replica.self()))
+                .map(member -> ask(member, synchronize))
+                .toList();
+        return Stream.concat(Stream.of(report(synchronize)), asked.stream().map(CompletableFuture::join))
+                .sorted(Comparator.comparing(MemberAuthorities::getNode))
+                .toList();
+    }
+
+    CompletableFuture<MemberAuthorities> ask(NodeId member, boolean synchronize) {
+        return calls.report(member, synchronize, synchronize ? SYNCHRONIZE_MS : ASK_MS)
+                .exceptionally(failure -> MemberAuthorities.newBuilder()
+                        .setNode(member.value())
+                        .setError(String.valueOf(
+                                Waits.asRegistryException(failure).getMessage()))
+                        .build());
+    }
+
+    /** Fetches what this member lacks. A failure is logged, and reported until a later attempt succeeds. */
+    void synchronize() {
+        if (!isEnabled()) {
+            return;
+        }
+        List<MemberAuthorities> reports = reports(false);
+        List<String> failures = new ArrayList<>();
+        for (CaKind kind : CaKind.values()) {
+            try {
+                followTrust(kind, reports);
+                if (kind.authority.isOnNodes()) {
+                    followKey(kind, reports);
+                }
+            } catch (IOException | RegistryException e) {
+                failures.add("the " + kind.noun + " cannot be updated: " + e.getMessage());
+            }
+        }
+        failures.stream().filter(failure -> !problems.contains(failure)).forEach(LOG::warn);
+        problems = List.copyOf(failures);
+    }
+
+    private void followTrust(CaKind kind, List<MemberAuthorities> reports) throws IOException {
+        int oldest = reports.stream()
+                .mapToInt(report -> kind.in(report)
+                        .mapToInt(Authority::getGeneration)
+                        .filter(generation -> generation > 0)
+                        .min()
+                        .orElse(1))
+                .max()
+                .orElse(1);
+        // Reports may be older than a retirement on this member.
+        int ownOldest = kind.files(config).getLast().authorities().stream()
+                .mapToInt(ca -> kind.generation(config, ca))
+                .min()
+                .orElse(1);
+        int from = Math.max(2, Math.max(oldest, ownOldest));
+        List<X509Certificate> successors = reports.stream()
+                .flatMap(kind::in)
+                .map(Authority::getCertificate)
+                .distinct()
+                .map(OwnAuthorities::parse)
+                .filter(ca -> kind.generation(config, ca) >= from)
+                .sorted(Comparator.comparingInt(ca -> kind.generation(config, ca)))
+                .toList();
+        for (X509Certificate successor : successors) {
+            own.trust(kind, successor);
+        }
+        if (oldest > 1) {
+            own.retireBefore(kind, oldest);
+        }
+    }
+
+    private void followKey(CaKind kind, List<MemberAuthorities> reports) {
+        Optional<CurrentIssuer> current = CurrentIssuer.of(config, kind, reports);
+        if (kind == CaKind.MEMBER) {
+            memberIssuer = current;
+        }
+        if (current.isEmpty() || current.get().holders().contains(replica.self()) || !own.fetches(kind)) {
+            return;
+        }
+        for (NodeId holder : current.get().holders()) {
+            IssuingKey key;
+            try {
+                key = Waits.await(calls.fetchKey(holder, kind.proto, ASK_MS), Deadline.inMs(ASK_MS));
+            } catch (RegistryException e) {
+                LOG.debug("{} did not share the key of the {}: {}", holder, kind.noun, e.getMessage());
+                continue;
+            }
+            own.store(key);
+            return;
+        }
+    }
+
+    public void register(MetricRegistry metrics) {
+        for (CaKind kind : CaKind.ISSUING) {
+            metrics.register(
+                    "meshkit_issuing_key{ca=\"" + kind.word() + "\"}", (Gauge<Number>) () -> own.issuingGauge(kind));
+        }
+    }
+}

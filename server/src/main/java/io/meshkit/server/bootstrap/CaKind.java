@@ -1,0 +1,86 @@
+package io.meshkit.server.bootstrap;
+
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.v1.Authority;
+import io.meshkit.v1.AuthorityKind;
+import io.meshkit.v1.MemberAuthorities;
+import io.omnirelay.pki.AuthorityFile;
+import io.omnirelay.pki.QuorumAuthority;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** The kinds of CA, and the files of a node that must trust each. */
+enum CaKind {
+    CLIENT(AuthorityKind.AUTHORITY_KIND_CLIENT, QuorumAuthority.CLIENTS, "client CA"),
+    WORKLOAD(AuthorityKind.AUTHORITY_KIND_WORKLOAD, QuorumAuthority.WORKLOADS, "workload CA"),
+    MEMBER(AuthorityKind.AUTHORITY_KIND_MEMBER, QuorumAuthority.MEMBERS, "member CA"),
+    RAFT(AuthorityKind.AUTHORITY_KIND_RAFT, QuorumAuthority.FIRST_MEMBERS, "Raft CA");
+
+    /** The kinds whose keys are on nodes. */
+    static final List<CaKind> ISSUING = List.of(WORKLOAD, MEMBER);
+
+    final AuthorityKind proto;
+    final QuorumAuthority authority;
+    final String noun;
+
+    CaKind(AuthorityKind proto, QuorumAuthority authority, String noun) {
+        this.proto = proto;
+        this.authority = authority;
+        this.noun = noun;
+    }
+
+    /** @throws RegistryException INVALID_REQUEST if it is not set or not known */
+    static CaKind of(AuthorityKind proto) {
+        return Stream.of(values())
+                .filter(kind -> kind.proto == proto)
+                .findFirst()
+                .orElseThrow(() -> SpiffePaths.invalid(
+                        "kind", "the request names no kind of CA", "name the client, workload, member or Raft CA"));
+    }
+
+    /** As the command line and the metrics name it. */
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    /** The file by which the node itself verifies certificates of this kind. */
+    Trust trust(ServerConfig config) {
+        return switch (this) {
+            case CLIENT, WORKLOAD -> new Trust(config.clientTls().ca(), "tls.client.ca");
+            case MEMBER, RAFT -> new Trust(config.raftTls().ca(), "tls.raft.ca");
+        };
+    }
+
+    /** All files that contain this kind. That of {@link #trust} is the last, so what it shows is true of the others. */
+    List<AuthorityFile> files(ServerConfig config) {
+        Path servers = config.bootstrap().serverTrust();
+        List<Path> paths = switch (this) {
+            case CLIENT -> List.of(servers, config.clientTls().ca());
+            case WORKLOAD -> List.of(config.clientTls().ca());
+            case MEMBER -> List.of(servers, config.raftTls().ca());
+            case RAFT -> List.of(config.raftTls().ca());
+        };
+        return paths.stream()
+                .map(path -> new AuthorityFile(path, authority, config.clusterId().toString()))
+                .toList();
+    }
+
+    /** 0 if omnirelay did not create it as this quorum's CA of this kind. */
+    int generation(ServerConfig config, X509Certificate certificate) {
+        return authority.generation(config.clusterId().toString(), certificate);
+    }
+
+    /** The CAs of this kind in a member's report. */
+    Stream<Authority> in(MemberAuthorities report) {
+        return report.getAuthoritiesList().stream().filter(each -> each.getKind() == proto);
+    }
+
+    /** The CA with which that member signs certificates of this kind. */
+    Optional<Authority> issuerOf(MemberAuthorities report) {
+        return in(report).filter(Authority::getIssues).findFirst();
+    }
+}

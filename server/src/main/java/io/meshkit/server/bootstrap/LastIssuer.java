@@ -1,0 +1,59 @@
+package io.meshkit.server.bootstrap;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.members.IssuerGuard;
+import io.meshkit.v1.MemberAuthorities;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** Refuses the removal of the last member that has an issuing key. */
+public record LastIssuer(Authorities authorities) implements IssuerGuard {
+
+    @Override
+    public void added(NodeId member) {
+        var unused = authorities.ask(member, true).join();
+    }
+
+    @Override
+    public void requireAnotherIssuer(NodeId leaver) {
+        if (lost(leaver, authorities.reports(false)).isEmpty()) {
+            return;
+        }
+        // The others may not have fetched the keys yet.
+        List<CaKind> lost = lost(leaver, authorities.reports(true));
+        if (!lost.isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "without " + leaver + ", no running member could issue or renew certificates: none has the key of the "
+                            + lost.stream().map(kind -> kind.noun).collect(Collectors.joining(" or the "))
+                            + (authorities.isEnabled() ? "" : "; members share keys once the upgrade is finalized")
+                            + ". See omnirelay quorum ca status, or repeat with --force",
+                    "give another member the key; if it is lost, use --force and then omnirelay quorum ca rotate");
+        }
+    }
+
+    private List<CaKind> lost(NodeId leaver, List<MemberAuthorities> reports) {
+        Map<Boolean, List<MemberAuthorities>> byLeaving = reports.stream()
+                .collect(Collectors.partitioningBy(report -> report.getNode().equals(leaver.value())));
+        List<MemberAuthorities> rest = byLeaving.getOrDefault(false, List.of());
+        List<MemberAuthorities> leaving = byLeaving.getOrDefault(true, List.of());
+        if (!authorities.isEnabled() && reports.stream().anyMatch(LastIssuer::isSilent)) {
+            // Members of an earlier version do not report their keys.
+            return List.of();
+        }
+        return CaKind.ISSUING.stream()
+                .filter(kind -> rest.stream().allMatch(report -> kind.issuerOf(report).isEmpty()))
+                .filter(kind -> leaving.stream()
+                        .anyMatch(report -> isSilent(report)
+                                ? rest.stream().flatMap(kind::in).findAny().isPresent()
+                                : kind.issuerOf(report).isPresent()))
+                .toList();
+    }
+
+    private static boolean isSilent(MemberAuthorities report) {
+        return !report.getError().isEmpty();
+    }
+}

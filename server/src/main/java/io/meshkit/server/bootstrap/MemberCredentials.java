@@ -1,0 +1,55 @@
+package io.meshkit.server.bootstrap;
+
+import io.meshkit.server.config.ServerConfig;
+import io.omnirelay.pki.CredentialFiles;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.internal.TextFiles;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.Objects;
+
+/**
+ * The files of a certificate that this member presents, and of its key.
+ *
+ * @param pair tells them from the other pair in the same directory
+ */
+record MemberCredentials(String setting, Path certificate, Path key, String pair) {
+
+    static MemberCredentials ofRaftPort(ServerConfig config) {
+        return new MemberCredentials(
+                "tls.raft", config.raftTls().certificate(), config.raftTls().key(), "");
+    }
+
+    static MemberCredentials ofClientPort(ServerConfig config) {
+        return new MemberCredentials(
+                "tls.client", config.clientTls().certificate(), config.clientTls().key(), "client-");
+    }
+
+    X509Certificate read() throws IOException, CertificateException {
+        return Pem.certificate(TextFiles.read(certificate));
+    }
+
+    boolean isReplaceable() {
+        return certificate.getParent() != null && certificate.getParent().equals(key.getParent());
+    }
+
+    /** The directory in which both can be replaced in one step. */
+    Path directory() throws IOException {
+        if (!isReplaceable()) {
+            throw new IOException(setting + ".certificate and " + setting + ".key are not in one directory");
+        }
+        return Objects.requireNonNull(certificate.getParent());
+    }
+
+    /** Replaces both in one step. */
+    void replace(X509Certificate before, String keyPem, String chainPem) throws IOException, CertificateException {
+        new CredentialFiles(directory(), String.valueOf(key.getFileName()), String.valueOf(certificate.getFileName()), pair)
+                .replace(
+                        before.getSerialNumber().toString(16),
+                        Pem.certificate(chainPem).getSerialNumber().toString(16),
+                        keyPem,
+                        chainPem);
+    }
+}

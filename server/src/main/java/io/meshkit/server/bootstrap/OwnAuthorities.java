@@ -1,0 +1,201 @@
+package io.meshkit.server.bootstrap;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.internal.v1.IssuingKey;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.v1.Authority;
+import io.meshkit.v1.MemberAuthorities;
+import io.omnirelay.pki.AuthorityFile;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.transport.tls.TlsWatcher;
+import io.omnirelay.transport.tls.WatchedTls;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node's CAs and issuing keys: reports them, and changes their files. Thread: any number; one change at a time. */
+final class OwnAuthorities {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnAuthorities.class);
+
+    private final ServerConfig config;
+    private final MemberAuthority members;
+    private final TlsWatcher tls;
+
+    OwnAuthorities(ServerConfig config, MemberAuthority members, TlsWatcher tls) {
+        this.config = config;
+        this.members = members;
+        this.tls = tls;
+    }
+
+    /** @throws RegistryException INVALID_REQUEST if it is not a certificate */
+    static X509Certificate parse(String pem) {
+        try {
+            return Pem.certificate(pem);
+        } catch (CertificateException e) {
+            throw SpiffePaths.invalid("certificate", "it is not a certificate", "send the CA's certificate as PEM");
+        }
+    }
+
+    /** The key with which this node signs certificates of that kind, if it can. */
+    Optional<Issuer.Ready> issuer(CaKind kind) {
+        try {
+            return switch (kind) {
+                case WORKLOAD -> Optional.of(Issuer.of(config, kind).ready());
+                case MEMBER -> Optional.of(members.ready());
+                case CLIENT, RAFT -> Optional.empty();
+            };
+        } catch (RegistryException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether this node takes keys of that kind from other members. */
+    boolean fetches(CaKind kind) {
+        return config.bootstrap().sharesKeys() && !Issuer.of(config, kind).isWithheld();
+    }
+
+    /** A node that issues certificates goes on doing so after a rotation, even if it does not share keys. */
+    private boolean accepts(CaKind kind) {
+        return kind.authority.isOnNodes() && (fetches(kind) || issuer(kind).isPresent());
+    }
+
+    /** @param loaded whether to load changed TLS files first, so that the report is true of new connections */
+    MemberAuthorities report(boolean loaded) {
+        MemberAuthorities.Builder report = MemberAuthorities.newBuilder().setNode(config.node());
+        try {
+            List<X509Certificate> presented = List.of(
+                    MemberCredentials.ofRaftPort(config).read(),
+                    MemberCredentials.ofClientPort(config).read());
+            for (CaKind kind : CaKind.values()) {
+                report.addAllAuthorities(describe(kind, presented));
+                if (accepts(kind)) {
+                    report.addAcceptsKeys(kind.proto);
+                }
+            }
+        } catch (IOException | CertificateException e) {
+            report.addProblems("a TLS file cannot be read: " + e.getMessage());
+        }
+        for (WatchedTls.Status status : loaded ? tls.reload() : tls.status()) {
+            if (status.problem() != null) {
+                report.addProblems("the TLS files for " + status.name() + " are not usable: " + status.problem());
+            }
+        }
+        return report.build();
+    }
+
+    private List<Authority> describe(CaKind kind, List<X509Certificate> presented) throws IOException {
+        Set<X509Certificate> all = new LinkedHashSet<>(kind.files(config).getLast().authorities());
+        Optional<X509Certificate> issuing =
+                issuer(kind).map(ready -> ready.authority().root().certificate());
+        issuing.ifPresent(all::add);
+        return all.stream()
+                .map(ca -> Authority.newBuilder()
+                        .setKind(kind.proto)
+                        .setCertificate(Pem.encode(ca))
+                        .setSubject(ca.getSubjectX500Principal().getName())
+                        .setGeneration(kind.generation(config, ca))
+                        .setExpiresAt(Times.timestamp(ca.getNotAfter().getTime()))
+                        .setIssues(issuing.equals(Optional.of(ca)))
+                        .setInUse(presented.stream().anyMatch(own -> Trust.hasSigned(ca, own)))
+                        .build())
+                .toList();
+    }
+
+    /** Adds the CA to every file that must contain it. */
+    synchronized void trust(CaKind kind, X509Certificate authority) throws IOException {
+        requireSeparateFiles(kind);
+        boolean changed = false;
+        for (AuthorityFile file : kind.files(config)) {
+            changed |= file.add(authority);
+        }
+        if (changed) {
+            LOG.info("now trusting {}", authority.getSubjectX500Principal().getName());
+            // Loaded before anything is retired: a change that keeps none of the loaded CAs would be refused.
+            var unused = tls.reload();
+        }
+    }
+
+    /** Members have the keys of these CAs, so one must not become valid for the other's purpose. */
+    private void requireSeparateFiles(CaKind kind) throws IOException {
+        Path clients = config.clientTls().ca();
+        if (kind.authority.isOnNodes()
+                && (Files.isSameFile(clients, config.raftTls().ca())
+                        || Files.isSameFile(clients, config.bootstrap().serverTrust()))) {
+            throw new IOException("tls.client.ca is also the file of tls.raft.ca or bootstrap.server-trust; the "
+                    + kind.noun + " needs separate files");
+        }
+    }
+
+    /** Stops trusting the CAs before that generation, and deletes the keys that were received for them. */
+    synchronized void retireBefore(CaKind kind, int generation) throws IOException {
+        boolean changed = false;
+        for (AuthorityFile file : kind.files(config)) {
+            changed |= file.retireBefore(generation);
+        }
+        if (changed) {
+            LOG.info("no longer trusting a {} before generation {}", kind.noun, generation);
+            var unused = tls.reload();
+        }
+        if (kind.authority.isOnNodes()) {
+            new ReceivedKeys(config, kind).deleteRetired();
+        }
+    }
+
+    /** @throws RegistryException PRECONDITION_FAILED if this node does not hand out such a key */
+    IssuingKey share(CaKind kind) {
+        return issuer(kind)
+                .filter(ready -> config.bootstrap().sharesKeys())
+                .map(ready -> IssuingKey.newBuilder()
+                        .setKind(kind.proto)
+                        .setCertificate(ready.pem())
+                        .setPrivateKey(ready.authority().root().privateKeyPem())
+                        .build())
+                .orElseThrow(() -> RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        config.node() + " does not share the key of the " + kind.noun,
+                        "see its setting bootstrap.share-issuing-keys"));
+    }
+
+    /** @throws RegistryException PRECONDITION_FAILED if this node does not accept the key, or cannot store it */
+    synchronized void store(IssuingKey key) {
+        CaKind kind = CaKind.of(key.getKind());
+        String failure = config.node() + " cannot store the key of the " + kind.noun + ": ";
+        if (!accepts(kind) || !kind.trust(config).hasIssued(parse(key.getCertificate()))) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    failure + "it does not accept keys, or does not trust that CA",
+                    "see: omnirelay quorum ca status");
+        }
+        try {
+            new ReceivedKeys(config, kind).store(key.getCertificate(), key.getPrivateKey());
+        } catch (IOException | GeneralSecurityException e) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    failure + e.getMessage(),
+                    "make the directory of tls.raft.key writable, or set bootstrap.share-issuing-keys to false",
+                    e);
+        }
+    }
+
+    /** 1 if this node can issue such certificates, 0 if it cannot, and NaN if the quorum has no such CA. */
+    double issuingGauge(CaKind kind) {
+        try {
+            return issuer(kind).isPresent()
+                    ? 1
+                    : kind.files(config).getLast().authorities().isEmpty() ? Double.NaN : 0;
+        } catch (IOException e) {
+            return 0;
+        }
+    }
+}

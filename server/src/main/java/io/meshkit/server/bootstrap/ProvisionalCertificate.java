@@ -1,0 +1,94 @@
+package io.meshkit.server.bootstrap;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.server.config.ServerConfig;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Files;
+import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.SecureRandom;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets a first member that has lost its disk start from an old copy of its files, such as a Kubernetes secret. If the
+ * certificates in that copy have expired, or their CA was retired, the member cannot ask for new ones. If the copy has
+ * the key of the member CA, the member signs a certificate for the same names, and renews it as soon as it has rejoined.
+ *
+ * <p>The new certificate begins when the former one began. So a revocation or a recovery that excludes the former one
+ * excludes this one too, and a clock that runs ahead cannot make it invalid at the true time.
+ */
+public final class ProvisionalCertificate {
+    /** The lifetime of the certificate that replaces it, which is that of the first members' certificates. */
+    static final Duration RENEWED_LIFETIME = Duration.ofDays(825);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ProvisionalCertificate.class);
+    private static final String NAME = "MeshKit provisional member certificate";
+    private static final Duration LIFETIME = Duration.ofDays(30);
+    private static final int SERIAL_BITS = 127;
+
+    private ProvisionalCertificate() {}
+
+    static boolean isOne(X509Certificate certificate) {
+        return certificate.getSubjectX500Principal().getName().equals("CN=" + NAME);
+    }
+
+    /** Called at the start, before the certificates are loaded. If it cannot help, it logs why and changes nothing. */
+    public static void issueIfNeeded(ServerConfig config, Instant now) {
+        try {
+            issue(config, now);
+        } catch (RegistryException | IOException | GeneralSecurityException e) {
+            LOG.warn("this member's certificates are not usable, and it cannot replace them: {}", e.getMessage());
+        }
+    }
+
+    private static void issue(ServerConfig config, Instant now) throws IOException, GeneralSecurityException {
+        X509Certificate held = MemberCredentials.ofRaftPort(config).read();
+        boolean hasData = Files.exists(config.dataDirectory().resolve("identity"));
+        if (!FirstCertificates.isOne(held) || (hasData && !isOne(held))) {
+            return;
+        }
+        X509Certificate served = MemberCredentials.ofClientPort(config).read();
+        boolean servesOurs = QuorumAuthority.CLIENTS.hasIssued(served) || isOne(served);
+        Trust servers = new Trust(config.bootstrap().serverTrust(), "bootstrap.server-trust");
+        if (isUsable(held, CaKind.MEMBER.trust(config), now) && (!servesOurs || isUsable(served, servers, now))) {
+            return;
+        }
+        Issuer.Ready issuer = Issuer.of(config, CaKind.MEMBER).ready();
+        List<String> hosts = new ArrayList<>(FirstCertificates.hosts(held));
+        if (servesOurs) {
+            hosts.addAll(FirstCertificates.hosts(served));
+        }
+        KeyPair keys = CertificateAuthority.newKeys();
+        X509Certificate made = issuer.authority()
+                .certify(
+                        keys.getPublic(),
+                        CertificateRequest.forNode(
+                                NAME, hosts, PeerIdentity.of(held).spiffeId().orElse(null), LIFETIME),
+                        new BigInteger(SERIAL_BITS, new SecureRandom()).setBit(SERIAL_BITS - 1),
+                        held.getNotBefore().toInstant().plus(CertificateRequest.BEGINS_BEFORE),
+                        now.plus(LIFETIME));
+        String key = Pem.encode(keys.getPrivate());
+        MemberCredentials.ofRaftPort(config).replace(held, key, Pem.encode(made));
+        if (servesOurs && !config.clientTls().certificate().equals(config.raftTls().certificate())) {
+            MemberCredentials.ofClientPort(config).replace(served, key, Pem.encode(made));
+        }
+        LOG.warn("this member's certificates have expired or are no longer trusted: it has signed a provisional one,"
+                + " which it renews once it has rejoined the quorum");
+    }
+
+    private static boolean isUsable(X509Certificate certificate, Trust trust, Instant now) {
+        return now.isBefore(certificate.getNotAfter().toInstant()) && trust.hasIssued(certificate);
+    }
+}

@@ -1,0 +1,110 @@
+package io.meshkit.server.bootstrap;
+
+import io.meshkit.server.config.ServerConfig;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.Fingerprints;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.SecretFiles;
+import io.omnirelay.transport.internal.TextFiles;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The keys of one kind of CA that this node has received from other members. Each is a file with mode 0600 next to the
+ * node's own key, and contains the CA's certificate too. The files that the operator has configured are never written.
+ * Thread: any number.
+ */
+final class ReceivedKeys {
+    private static final Logger LOG = LoggerFactory.getLogger(ReceivedKeys.class);
+    private static final int NAME_DIGITS = 16;
+
+    private final ServerConfig config;
+    private final CaKind kind;
+    private final Path directory;
+    private final String prefix;
+
+    record Key(Path file, X509Certificate certificate) {}
+
+    ReceivedKeys(ServerConfig config, CaKind kind) {
+        this.config = config;
+        this.kind = kind;
+        this.directory =
+                Objects.requireNonNull(config.raftTls().key().toAbsolutePath().getParent());
+        this.prefix = "issuing-" + kind.word() + "-";
+    }
+
+    /** Whether this node trusts the CA, and how new it is: as {@link Trust#position}. */
+    int position(X509Certificate authority) {
+        return kind.trust(config).position(authority);
+    }
+
+    /** The quorum's CAs of this kind that this node trusts. */
+    List<X509Certificate> trusted() {
+        return kind.trust(config).certificates().stream()
+                .filter(each -> kind.generation(config, each) > 0)
+                .toList();
+    }
+
+    /** Whether a rotation has removed the CA from this node's trust. */
+    boolean isRetired(X509Certificate authority) {
+        int generation = kind.generation(config, authority);
+        List<X509Certificate> trusted = trusted();
+        return generation > 0
+                && !trusted.contains(authority)
+                && trusted.stream().anyMatch(each -> kind.generation(config, each) > generation);
+    }
+
+    /** The key of the newest CA that this node trusts. */
+    Optional<Key> newest() throws IOException {
+        return all().stream()
+                .filter(key -> position(key.certificate()) >= 0)
+                .max(Comparator.comparingInt(key -> position(key.certificate())));
+    }
+
+    /** @throws GeneralSecurityException if the key does not belong to the certificate */
+    void store(String certificatePem, String keyPem) throws IOException, GeneralSecurityException {
+        Credential root = CertificateAuthority.load(certificatePem, keyPem).root();
+        String name = prefix + Fingerprints.sha256(List.of(root.certificate())).substring(0, NAME_DIGITS) + ".key";
+        SecretFiles.write(directory.resolve(name), certificatePem.stripTrailing() + "\n" + root.privateKeyPem());
+        LOG.info(
+                "stored the key of {} in {}",
+                root.certificate().getSubjectX500Principal().getName(),
+                directory.resolve(name));
+    }
+
+    void deleteRetired() throws IOException {
+        for (Key key : all()) {
+            if (isRetired(key.certificate())) {
+                Files.deleteIfExists(key.file());
+            }
+        }
+    }
+
+    private List<Key> all() throws IOException {
+        List<Key> keys = new ArrayList<>();
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, prefix + "*.key")) {
+            for (Path file : files) {
+                try {
+                    keys.add(new Key(file, Pem.certificate(TextFiles.read(file))));
+                } catch (IOException | CertificateException e) {
+                    // A key that is missing here is fetched again.
+                    LOG.debug("ignoring {}: {}", file, e.getMessage());
+                }
+            }
+        }
+        return keys;
+    }
+}

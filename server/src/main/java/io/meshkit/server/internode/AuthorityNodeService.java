@@ -1,0 +1,41 @@
+package io.meshkit.server.internode;
+
+import io.grpc.stub.StreamObserver;
+import io.meshkit.internal.v1.AuthorityNodeServiceGrpc;
+import io.meshkit.internal.v1.FetchIssuingKeyRequest;
+import io.meshkit.internal.v1.IssuingKey;
+import io.meshkit.internal.v1.ReportAuthoritiesRequest;
+import io.meshkit.server.bootstrap.Authorities;
+import io.meshkit.v1.MemberAuthorities;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers other members about CAs and issuing keys. {@link NodeGate} admits only members. Thread: any number. */
+public final class AuthorityNodeService extends AuthorityNodeServiceGrpc.AuthorityNodeServiceImplBase {
+    private static final Logger LOG = LoggerFactory.getLogger(AuthorityNodeService.class);
+
+    private final Authorities authorities;
+
+    public AuthorityNodeService(Authorities authorities) {
+        this.authorities = authorities;
+    }
+
+    @Override
+    public void report(ReportAuthoritiesRequest request, StreamObserver<MemberAuthorities> observer) {
+        LeaseNodeService.answer(observer, () -> authorities.report(request.getSynchronize()));
+    }
+
+    @Override
+    public void fetchKey(FetchIssuingKeyRequest request, StreamObserver<IssuingKey> observer) {
+        LeaseNodeService.answer(observer, () -> {
+            IssuingKey key = authorities.share(request.getKind());
+            LOG.info("shared the issuing key of kind {} with {}", request.getKind(), NodeGate.CALLER.get());
+            return key;
+        });
+    }
+
+    @Override
+    public void storeKey(IssuingKey request, StreamObserver<MemberAuthorities> observer) {
+        LeaseNodeService.answer(observer, () -> authorities.store(request));
+    }
+}

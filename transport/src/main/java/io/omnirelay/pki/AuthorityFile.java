@@ -1,0 +1,84 @@
+package io.omnirelay.pki;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A file of trusted CAs, as a rotation changes it. Only the CAs of one kind and one quorum are ever removed. Each change
+ * replaces the file atomically, and a change that is already made does not touch it.
+ */
+public final class AuthorityFile {
+    private final Path file;
+    private final QuorumAuthority kind;
+    private final String quorumId;
+
+    public AuthorityFile(Path file, QuorumAuthority kind, String quorumId) {
+        this.file = file;
+        this.kind = kind;
+        this.quorumId = quorumId;
+    }
+
+    /** The CAs of this kind and this quorum, in the order of the file. */
+    public List<X509Certificate> authorities() throws IOException {
+        return read().stream().filter(each -> generation(each) > 0).toList();
+    }
+
+    /** Appends the CA unless the file has it. Returns whether the file has changed. */
+    public boolean add(X509Certificate authority) throws IOException {
+        if (read().contains(authority)) {
+            return false;
+        }
+        replace(file, Files.readString(file).stripTrailing() + "\n" + Pem.encode(authority));
+        return true;
+    }
+
+    /** Removes the CAs before that generation if the file has a successor. Returns whether the file has changed. */
+    public boolean retireBefore(int generation) throws IOException {
+        List<X509Certificate> all = new ArrayList<>(read());
+        List<X509Certificate> own = all.stream().filter(each -> generation(each) > 0).toList();
+        List<X509Certificate> retired =
+                own.stream().filter(each -> generation(each) < generation).toList();
+        Optional<X509Certificate> successor =
+                own.stream().filter(each -> !retired.contains(each)).findFirst();
+        if (retired.isEmpty() || successor.isEmpty()) {
+            return false;
+        }
+        if (!kind.isOnNodes()) {
+            // A quorum's ca.pem begins with its client CA. Issuing CAs stay in the order in which they were added.
+            Collections.swap(all, all.indexOf(retired.get(0)), all.indexOf(successor.get()));
+        }
+        all.removeAll(retired);
+        replace(file, all.stream().map(Pem::encode).collect(Collectors.joining()));
+        return true;
+    }
+
+    /** Replaces the contents of a file, or of the file that it links to, and keeps its permissions. */
+    public static void replace(Path file, String pem) throws IOException {
+        Path real = file.toRealPath();
+        Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(real);
+        SecretFiles.write(real, pem);
+        Files.setPosixFilePermissions(real, permissions);
+    }
+
+    private int generation(X509Certificate authority) {
+        return kind.generation(quorumId, authority);
+    }
+
+    private List<X509Certificate> read() throws IOException {
+        try {
+            return Pem.certificates(Files.readString(file));
+        } catch (CertificateException e) {
+            throw new IOException(file + " holds no certificates: " + e.getMessage(), e);
+        }
+    }
+}
