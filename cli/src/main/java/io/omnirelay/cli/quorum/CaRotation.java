@@ -2,7 +2,6 @@ package io.omnirelay.cli.quorum;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityKind;
 import io.meshkit.v1.AuthorityServiceGrpc;
@@ -20,6 +19,7 @@ import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.quorum.files.AdminCertificate;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.OperatorKeys;
+import io.omnirelay.cli.quorum.files.QuorumFiles;
 import io.omnirelay.pki.Credential;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
