@@ -35,10 +35,8 @@ public record MemberLinks(
         MemberDirectory directory = new MemberDirectory(config);
         MemberChannels channels =
                 node.closing().add("channels to members", MemberChannels.open(directory, tls, node.executor()));
-        node.measure(node.certificates().watch("members", MemberTls.files(config), true, material -> {
-            tls.use(material);
-            channels.renewConnections();
-        }));
+        node.measure(node.certificates().watch("members", MemberTls.files(config), true, tls));
+        tls.afterEachChange(channels::renewConnections);
         return new MemberLinks(
                 standing,
                 tls,
