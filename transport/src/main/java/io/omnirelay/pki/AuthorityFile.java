@@ -35,10 +35,12 @@ public final class AuthorityFile {
 
     /** Appends the CA unless the file has it. Returns whether the file has changed. */
     public boolean add(X509Certificate authority) throws IOException {
-        if (read().contains(authority)) {
+        // Read only once, because nodes on one machine share the file and add the same CA at the same time.
+        String text = Files.readString(file);
+        if (parse(text).contains(authority)) {
             return false;
         }
-        replace(file, Files.readString(file).stripTrailing() + "\n" + Pem.encode(authority));
+        replace(file, text.stripTrailing() + "\n" + Pem.encode(authority));
         return true;
     }
 
@@ -62,9 +64,16 @@ public final class AuthorityFile {
         return true;
     }
 
-    /** Replaces the contents of a file, or of the file that it links to, and keeps its permissions. */
+    /**
+     * Replaces the contents of a file, or of the file that it links to, and keeps its permissions.
+     *
+     * @throws IOException if the file contains a private key, which could be lost
+     */
     public static void replace(Path file, String pem) throws IOException {
         Path real = file.toRealPath();
+        if (Files.readString(real).contains("PRIVATE KEY-----")) {
+            throw new IOException(file + " contains a private key; keep the trusted CAs in a file of their own");
+        }
         Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(real);
         SecretFiles.write(real, pem);
         Files.setPosixFilePermissions(real, permissions);
@@ -75,8 +84,12 @@ public final class AuthorityFile {
     }
 
     private List<X509Certificate> read() throws IOException {
+        return parse(Files.readString(file));
+    }
+
+    private List<X509Certificate> parse(String text) throws IOException {
         try {
-            return Pem.certificates(Files.readString(file));
+            return Pem.certificates(text);
         } catch (CertificateException e) {
             throw new IOException(file + " holds no certificates: " + e.getMessage(), e);
         }

@@ -35,6 +35,8 @@ import io.meshkit.v1.WhoAmIResponse;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.FakeRegistry;
 import io.omnirelay.cli.Goldens;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.Pem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -410,6 +412,9 @@ class AccessCommandTest {
                         .setSecret(SECRET)
                         .build());
         Path team = directory.resolve("team");
+        Path ca = ClientContext.load(registry.context()).ca();
+        String certificate = Files.readString(ca);
+        Files.writeString(ca, certificate + Pem.encode(CertificateAuthority.newKeys().getPrivate()));
 
         assertThat(out("mesh access grant pay --as ci --namespace pay --cluster eu --context-out " + team))
                 .startsWith("pay may connect until 2027-01-15T08:00:00Z")
@@ -426,6 +431,7 @@ class AccessCommandTest {
         }
         ClientContext context = ClientContext.load(team);
         assertThat(context.certificate()).isNull();
+        assertThat(context.ca()).hasContent(certificate);
         assertThat(Files.readString(context.tokenFile())).isEqualTo(SECRET + "\n");
     }
 

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
@@ -22,6 +23,7 @@ public final class IssuedCertificates {
     /** When more are known, all are checked again. */
     private static final int KNOWN_MAX = 10_000;
 
+    private final String quorumId;
     private final @Nullable Path authority;
     private final BiPredicate<String, String> recorded;
     private final Set<X509Certificate> good = ConcurrentHashMap.newKeySet();
@@ -31,7 +33,8 @@ public final class IssuedCertificates {
      *                  null if none is configured
      * @param recorded  whether the registry has issued a certificate with this serial number to this SPIFFE id
      */
-    public IssuedCertificates(@Nullable Path authority, BiPredicate<String, String> recorded) {
+    public IssuedCertificates(String quorumId, @Nullable Path authority, BiPredicate<String, String> recorded) {
+this.quorumId = quorumId;
         this.authority = authority;
         this.recorded = recorded;
     }
@@ -53,8 +56,9 @@ public final class IssuedCertificates {
     }
 
     private boolean isOfAuthority(X509Certificate certificate) {
-        // Rotations and shared keys bring workload CAs that are not in the configured file.
-        if (QuorumAuthority.WORKLOADS.hasIssued(certificate)) {
+        // Rotations and shared keys bring workload CAs that are not in the configured file. The name is enough,
+        // because the handshake has verified the signature, and a match only adds a requirement.
+        if (QuorumAuthority.WORKLOADS.quorumId(certificate).equals(Optional.of(quorumId))) {
             return true;
         }
         if (authority == null) {

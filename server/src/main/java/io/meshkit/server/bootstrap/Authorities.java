@@ -4,6 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.policies.PolicyHandlers;
 import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
@@ -11,9 +12,11 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityKind;
 import io.meshkit.v1.MemberAuthorities;
+import io.meshkit.v1.PolicyRequirement;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
@@ -68,6 +71,18 @@ public final class Authorities {
     /** Keys spread only after an upgrade is finalized, so that operators can opt out first. */
     boolean isEnabled() {
         return replica.featureLevel() >= FeatureLevel.AUTHORITIES;
+    }
+
+    /** The ids of the policies that require approvals for new tokens or certificates. */
+    List<String> policiesThatGuardCredentials() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return Stream.of("IssueToken", "IssueJoinToken")
+                    .flatMap(verb -> PolicyHandlers.asked(view, verb).stream())
+                    .filter(asked -> asked.getKind() == PolicyRequirement.Kind.APPROVAL)
+                    .map(PolicyRequirement::getPolicy)
+                    .distinct()
+                    .toList();
+        }
     }
 
     /** The current member CA, as of the last synchronization. */

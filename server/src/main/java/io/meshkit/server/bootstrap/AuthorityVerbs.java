@@ -29,7 +29,6 @@ import java.util.Map;
 /** The RPCs about the quorum's CAs, on any node. Thread: any number; blocks. */
 public record AuthorityVerbs(
         ServerConfig config, Authorities authorities, LeaderProposals proposals, InstantSource clock) {
-    private static final String PRINCIPAL = "meshkit:settings";
     private static final int REASON_BYTES_MAX = 256;
     /** A CA that ends sooner would take the quorum down with it. */
     private static final Duration VALIDITY_MIN = Duration.ofDays(30);
@@ -63,7 +62,7 @@ public record AuthorityVerbs(
                 authorities,
                 kind,
                 next,
-                step -> record("CA rotation by " + principal + ": " + step + reason, deadline));
+                step -> record(principal, "CA rotation: " + step + reason, deadline));
         requireValid(next);
         if (!authorities.isEnabled()) {
             throw RegistryException.of(
@@ -102,13 +101,13 @@ public record AuthorityVerbs(
     }
 
     /** A step changes TLS files, so it is recorded like a reload of settings. */
-    private void record(String what, Deadline deadline) {
+    private void record(String principal, String what, Deadline deadline) {
         Command command = Commands.withRequestId(
                 Commands.ofSystem(
                         NoteReloadRequest.newBuilder()
                                 .setOptions(MutationOptions.newBuilder().setReason(what))
                                 .build(),
-                        PRINCIPAL),
+                        principal),
                 RequestIds.next("rotation"));
         CommandOutcome outcome = proposals.submit(command, deadline);
         if (outcome.hasRejection()) {

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,9 +35,6 @@ public final class Issuer {
             PosixFilePermission.GROUP_WRITE,
             PosixFilePermission.OTHERS_READ,
             PosixFilePermission.OTHERS_WRITE);
-
-    private static final Pattern CERTIFICATE =
-            Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*+-----END CERTIFICATE-----");
 
     private final String setting;
     private final String noun;
@@ -93,7 +89,7 @@ public final class Issuer {
                         .collect(Collectors.joining("", ready.pem(), ""));
     }
 
-    /** A key that is ready to sign. @param pem of the authority, as the file has it */
+    /** A key that is ready to sign. @param pem the authority's certificate and its issuers */
     record Ready(CertificateAuthority authority, String pem) {
         /** Signs the certificate that the state has decided on, and returns its chain. */
         String sign(PublicKey publicKey, WorkloadCertificate decided) {
@@ -183,11 +179,7 @@ public final class Issuer {
                 }
             }
             // The file may contain the key too, and callers get this text.
-            String pem = CERTIFICATE
-                    .matcher(TextFiles.read(certificateFile))
-                    .results()
-                    .map(block -> block.group() + "\n")
-                    .collect(Collectors.joining());
+            String pem = Pem.certificates(TextFiles.read(certificateFile)).stream().map(Pem::encode).collect(Collectors.joining());
             return new Ready(CertificateAuthority.load(pem, TextFiles.read(keyFile)), pem);
         } catch (IOException | GeneralSecurityException e) {
             throw cannot(

@@ -242,7 +242,7 @@ public final class Joins {
         }
         JoinResponse.Builder complete = response.toBuilder()
                 .setCertificateChain(ready.sign(asked.publicKey(), decided))
-                .setServerTrust(trust.pem())
+                .setServerTrust(trust.anchorPem())
                 .setRenewAt(renewAt(decided))
                 .addAllEndpoints(endpoints.get())
                 .setQuorumId(quorumId);

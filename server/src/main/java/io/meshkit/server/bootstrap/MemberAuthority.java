@@ -103,8 +103,8 @@ public final class MemberAuthority {
         return MemberAdmission.newBuilder()
                 .setQuorumName(quorumName)
                 .setIssuedOnly(issuedOnly)
-                .setMemberTrust(memberTrust.pem())
-                .setClientTrust(clientTrust.pem())
+                .setMemberTrust(memberTrust.anchorPem())
+                .setClientTrust(clientTrust.anchorPem())
                 .addAllMembers(
                         members.get().stream().map(QuorumMembers::toProto).toList())
                 .build();

@@ -55,6 +55,9 @@ final class Rotation {
     void trust() throws IOException {
         List<MemberAuthorities> before = allMembers();
         if (!lacking(before, this::trusts).isEmpty()) {
+            if (before.stream().noneMatch(this::trusts)) {
+                requireNoApprovals();
+            }
             record("trust");
             authorities.own().trust(kind, next);
             require(allMembers(), this::trusts, "do not trust");
@@ -102,6 +105,16 @@ final class Rotation {
             require(allMembers(), retired, "still trust a predecessor of");
         }
         return waiting;
+    }
+
+    /** Whoever has the key of a trusted CA can create any identity, and could approve their own requests with it. */
+    private void requireNoApprovals() {
+        List<String> policies = authorities.policiesThatGuardCredentials();
+        if (!policies.isEmpty()) {
+            throw refusal(
+                    "the policies " + policies + " require approvals for new credentials, which a new CA could issue without any",
+                    "have a change approved that lifts them, start the rotation, and put them back");
+        }
     }
 
     private boolean trusts(MemberAuthorities report) {

@@ -28,16 +28,11 @@ public final class Trust {
         this.setting = setting;
     }
 
-    /** @throws RegistryException PRECONDITION_FAILED if the file cannot be read */
-    String pem() {
-        try {
-            return TextFiles.read(file);
-        } catch (IOException e) {
-            throw cannot(e);
-        }
-    }
-
-    /** Only the certificates of the file, as PEM. */
+    /**
+     * The certificates of the file as PEM, without any key that it contains.
+     *
+     * @throws RegistryException PRECONDITION_FAILED if the file cannot be read
+     */
     public String anchorPem() {
         return certificates().stream().map(Pem::encode).collect(Collectors.joining());
     }
@@ -85,8 +80,8 @@ public final class Trust {
 
     List<X509Certificate> certificates() {
         try {
-            return Pem.certificates(pem());
-        } catch (CertificateException e) {
+            return Pem.certificates(TextFiles.read(file));
+        } catch (IOException | CertificateException e) {
             throw cannot(e);
         }
     }

@@ -33,14 +33,15 @@ record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwt
                 node.live().value("rules for JWTs", now -> jwt(now).rules()), keys, node.clock()::millis)));
         providers.add(new JoinTokenProvider(access));
         providers.add(new TokenProvider(access, uses));
-        providers.add(new MtlsProvider(issued(node.config().bootstrap(), access), node.clock()));
+        providers.add(new MtlsProvider(issued(node.config(), access), node.clock()));
         return new Credentials(List.copyOf(providers), jwtKeys);
     }
 
-    private static @Nullable IssuedCertificates issued(ServerConfig.Bootstrap bootstrap, AccessState access) {
+    private static @Nullable IssuedCertificates issued(ServerConfig config, AccessState access) {
+ServerConfig.Bootstrap bootstrap = config.bootstrap();
         return !bootstrap.issuedOnly()
                 ? null
-                : new IssuedCertificates(bootstrap.issuerCertificate(), access::hasIssued);
+                : new IssuedCertificates(config.clusterId().toString(), bootstrap.issuerCertificate(), access::hasIssued);
     }
 
     /** Whether there is an issuer does not change while the node runs. */

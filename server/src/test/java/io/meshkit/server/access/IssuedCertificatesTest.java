@@ -8,6 +8,7 @@ import io.meshkit.server.clock.NodeClock;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.QuorumAuthority;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
@@ -38,7 +39,7 @@ class IssuedCertificatesTest {
         Path file = Files.writeString(
                 directory.resolve("issuer.pem"), workloads.root().certificatePem());
         provider = new MtlsProvider(
-                new IssuedCertificates(file, (serial, spiffeId) -> spiffeId.equals(recorded.get(serial))),
+                new IssuedCertificates("mesh", file, (serial, spiffeId) -> spiffeId.equals(recorded.get(serial))),
                 NodeClock.system());
     }
 
@@ -69,6 +70,15 @@ class IssuedCertificatesTest {
         X509Certificate issued = certificate(workloads, WORKLOAD);
         record(issued, WORKLOAD);
         assertThat(authenticate(issued)).isEqualTo(WORKLOAD);
+    }
+
+    @Test
+    void successorOfTheWorkloadCa_isHeldToTheSameRule_butNotThatOfAnotherQuorum() throws Exception {
+        X509Certificate unrecorded = certificate(QuorumAuthority.WORKLOADS.create("mesh", 2, DAY), ADMIN);
+        assertThat(catchThrowableOfType(RefusedException.class, () -> authenticate(unrecorded)))
+                .hasMessageContaining("has not issued this certificate");
+        assertThat(authenticate(certificate(QuorumAuthority.WORKLOADS.create("other", DAY), WORKLOAD)))
+                .isEqualTo(WORKLOAD);
     }
 
     /** Of the same name, too: the signature decides. */

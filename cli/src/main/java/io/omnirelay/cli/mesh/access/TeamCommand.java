@@ -23,14 +23,17 @@ import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.mesh.SecretOnce;
+import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -192,7 +195,7 @@ public final class TeamCommand implements Callable<Integer> {
         try {
             SecretFiles.createDirectories(target);
             if (ca != null && ownCa != null) {
-                SecretFiles.write(ca, Files.readString(ownCa));
+                SecretFiles.write(ca, certificatesOf(ownCa));
             }
             ClientContext theirs = new ClientContext(
                     principal,
@@ -206,6 +209,15 @@ public final class TeamCommand implements Callable<Integer> {
             SecretFiles.write(target.resolve("client.yaml"), theirs.toYaml(target));
         } catch (IOException e) {
             throw unwritable(e);
+        }
+    }
+
+    /** Leaves out any key that the file contains. */
+    private static String certificatesOf(Path file) throws IOException {
+        try {
+            return Pem.certificates(Files.readString(file)).stream().map(Pem::encode).collect(Collectors.joining());
+        } catch (CertificateException e) {
+            throw new IOException(file + ": " + e.getMessage(), e);
         }
     }
 
