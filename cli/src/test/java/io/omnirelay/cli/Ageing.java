@@ -111,6 +111,8 @@ final class Ageing {
             start(node, Files.move(admin.resolve(node), machine.resolve(node)));
         }
         eventually("mesh access grant team --as operator --for 80d --context-out " + team);
+        // That binding expires with the first token.
+        ok("mesh access bindings grant --role mesh.operate --principal team");
         Path token = secret("mesh bootstrap issue-token --role gateway --certificate-lifetime 90d");
         ok("mesh bootstrap join --spiffe-id workload/gateway/a --server " + server() + " --token-file " + token
                 + " --out " + workload);
