@@ -15,6 +15,7 @@ import io.meshkit.domain.validation.Check;
 import io.meshkit.options.Scope;
 import io.meshkit.options.VerbKind;
 import io.meshkit.raft.NodeId;
+import io.meshkit.server.bootstrap.AuthorityVerbs;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.discovery.ServiceStatuses;
 import io.meshkit.server.leases.LeaseVerbs;
@@ -106,6 +107,7 @@ class ContractTest {
         all.putAll(new CapacityVerbs(replica, null, null, null, null, () -> 0, () -> 0).handlers());
         all.putAll(new ReloadVerbs("n", null).handlers());
         all.putAll(new ProbeVerbs(null).handlers());
+        all.putAll(new AuthorityVerbs(null, null, null, null).handlers());
         all.putAll(new ServiceStatuses("n", null, null, null).handlers());
         return all;
     }

@@ -4,6 +4,7 @@ import com.google.protobuf.Descriptors.FileDescriptor;
 import com.google.protobuf.Descriptors.ServiceDescriptor;
 import io.meshkit.v1.Access;
 import io.meshkit.v1.Audit;
+import io.meshkit.v1.Authorities;
 import io.meshkit.v1.Bootstrap;
 import io.meshkit.v1.Clusters;
 import io.meshkit.v1.Config;
@@ -56,6 +57,7 @@ final class ContractServices {
                     Ownership.getDescriptor(),
                     Rebalance.getDescriptor(),
                     Settings.getDescriptor(),
+                    Authorities.getDescriptor(),
                     Snapshots.getDescriptor(),
                     Services.getDescriptor(),
                     Probes.getDescriptor(),
