@@ -104,7 +104,8 @@ final class Ageing {
                 + String.join(",", newHost(), newHost(), newHost()));
         for (String node : List.of("node-1", "node-2", "node-3")) {
             // Each member has its own copy of the shared files, as it has on its own machine.
-            Path machine = Files.createDirectories(directory.resolve(node + "-machine/tls")).getParent();
+            Path machine = Files.createDirectories(directory.resolve(node + "-machine/tls"))
+                    .getParent();
             for (String file : List.of("access.yaml", "tls/ca.pem", "tls/raft-ca.pem")) {
                 Files.copy(admin.resolve(file), machine.resolve(file));
             }
@@ -147,7 +148,12 @@ final class Ageing {
 
     private Instant time(String node) {
         try (MeshKitClient client = MeshKitClient.open(ClientContext.load(admin))) {
-            return Instant.ofEpochSecond(client.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance(), CallSettings.DEFAULT.withNode(node)).getTime().getSeconds());
+            return Instant.ofEpochSecond(client.call(
+                            QuorumServiceGrpc.getWhoAmIMethod(),
+                            WhoAmIRequest.getDefaultInstance(),
+                            CallSettings.DEFAULT.withNode(node))
+                    .getTime()
+                    .getSeconds());
         }
     }
 
@@ -176,10 +182,22 @@ final class Ageing {
     }
 
     private void refreshContexts() throws Exception {
-        List<Endpoint> endpoints = members.keySet().stream().map(node -> new Endpoint(node, "127.0.0." + node.substring("node-".length()), port, port + 1)).toList();
+        List<Endpoint> endpoints = members.keySet().stream()
+                .map(node -> new Endpoint(node, "127.0.0." + node.substring("node-".length()), port, port + 1))
+                .toList();
         for (AgeingClient client : clients) {
             ClientContext old = ClientContext.load(client.context());
-            SecretFiles.write(client.context().resolve("client.yaml"), new ClientContext(old.name(), old.clusterId(), endpoints, old.ca(), old.certificate(), old.key(), old.tokenFile()).toYaml(client.context()));
+            SecretFiles.write(
+                    client.context().resolve("client.yaml"),
+                    new ClientContext(
+                                    old.name(),
+                                    old.clusterId(),
+                                    endpoints,
+                                    old.ca(),
+                                    old.certificate(),
+                                    old.key(),
+                                    old.tokenFile())
+                            .toYaml(client.context()));
             client.reopen();
         }
     }
@@ -228,7 +246,8 @@ final class Ageing {
 
     private Cli.Result run(String command) {
         Cli.Result result = cli.run(command.split(" "));
-        System.out.println(command + ": " + result.exitCode() + " " + result.err().strip());
+        System.out.println(
+                command + ": " + result.exitCode() + " " + result.err().strip());
         return result;
     }
 

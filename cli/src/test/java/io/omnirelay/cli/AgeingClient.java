@@ -48,10 +48,11 @@ final class AgeingClient implements AutoCloseable {
 
     private void run() {
         while (!closed) {
-            Peer.Builder peer =
-                    Peer.newBuilder().setId(context.getFileName() + "-" + calls.get()).setRole("gateway");
+            Peer.Builder peer = Peer.newBuilder()
+                    .setId(context.getFileName() + "-" + calls.get())
+                    .setRole("gateway");
             try {
-register(peer);
+                register(peer);
             } catch (RuntimeException e) {
                 failures.add(Instant.now() + " " + e);
             }
@@ -61,7 +62,9 @@ register(peer);
     }
 
     private synchronized void register(Peer.Builder peer) {
-        client.call(PeerServiceGrpc.getRegisterPeerMethod(), RegisterPeerRequest.newBuilder().setPeer(peer).build());
+        client.call(
+                PeerServiceGrpc.getRegisterPeerMethod(),
+                RegisterPeerRequest.newBuilder().setPeer(peer).build());
     }
 
     /** Makes the next calls use the endpoints that client.yaml has now. */

@@ -31,7 +31,11 @@ class AgeingIT {
         List<String> flags = new ArrayList<>(List.of(Cli.NODE_OPTIONS.split(" ")));
         flags.add("-Domnirelay.home=" + System.getProperty("omnirelay.home"));
         NodeProcess run = NodeProcess.start(new NodeProcess.Spec(
-                Jvm.command(flags, Jvm.CLASS_PATH, Ageing.class.getName(), List.of(directory.toString(), "" + TestPorts.base(1))),
+                Jvm.command(
+                        flags,
+                        Jvm.CLASS_PATH,
+                        Ageing.class.getName(),
+                        List.of(directory.toString(), "" + TestPorts.base(1))),
                 directory,
                 directory.resolve("ageing.log"),
                 clock.environment(library())));

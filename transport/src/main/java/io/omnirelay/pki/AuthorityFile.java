@@ -47,7 +47,8 @@ public final class AuthorityFile {
     /** Removes the CAs before that generation if the file has a successor. Returns whether the file has changed. */
     public boolean retireBefore(int generation) throws IOException {
         List<X509Certificate> all = new ArrayList<>(read());
-        List<X509Certificate> own = all.stream().filter(each -> generation(each) > 0).toList();
+        List<X509Certificate> own =
+                all.stream().filter(each -> generation(each) > 0).toList();
         List<X509Certificate> retired =
                 own.stream().filter(each -> generation(each) < generation).toList();
         Optional<X509Certificate> successor =

@@ -13,7 +13,8 @@ class AuthorityFileTest {
     private static final Duration DAY = Duration.ofDays(1);
 
     private final Credential first = QuorumAuthority.CLIENTS.create("q", DAY).root();
-    private final Credential second = QuorumAuthority.CLIENTS.create("q", 2, DAY).root();
+    private final Credential second =
+            QuorumAuthority.CLIENTS.create("q", 2, DAY).root();
 
     @TempDir
     Path directory;
@@ -38,7 +39,9 @@ class AuthorityFileTest {
         String both = first.certificatePem() + first.privateKeyPem();
         Path path = Files.writeString(directory.resolve("ca.pem"), both);
 
-        assertThatIOException().isThrownBy(() -> AuthorityFile.replace(path, second.certificatePem())).withMessageContaining("private key");
+        assertThatIOException()
+                .isThrownBy(() -> AuthorityFile.replace(path, second.certificatePem()))
+                .withMessageContaining("private key");
         assertThat(path).hasContent(both);
     }
 }

@@ -17,7 +17,9 @@ public final class IssuerChecks {
             if (!member.getError().isEmpty()) {
                 findings.add(Check.ISSUER.unknown(member.getNode(), member.getError()));
             }
-            member.getProblemsList().forEach(problem -> findings.add(Check.ISSUER.warning(member.getNode(), problem, "correct its files")));
+            member.getProblemsList()
+                    .forEach(problem ->
+                            findings.add(Check.ISSUER.warning(member.getNode(), problem, "correct its files")));
         }
         holders(listed, AuthorityKind.AUTHORITY_KIND_WORKLOAD, "workload").ifPresent(findings::add);
         holders(listed, AuthorityKind.AUTHORITY_KIND_MEMBER, "member").ifPresent(findings::add);
@@ -26,17 +28,25 @@ public final class IssuerChecks {
 
     /** Empty if the quorum has no such CA. */
     private static Optional<Finding> holders(ListAuthoritiesResponse listed, AuthorityKind kind, String name) {
-        if (listed.getMembersList().stream().flatMap(member -> member.getAuthoritiesList().stream()).noneMatch(each -> each.getKind() == kind)) {
+        if (listed.getMembersList().stream()
+                .flatMap(member -> member.getAuthoritiesList().stream())
+                .noneMatch(each -> each.getKind() == kind)) {
             return Optional.empty();
         }
         List<String> holders = listed.getMembersList().stream()
-                .filter(member -> member.getAuthoritiesList().stream().anyMatch(each -> each.getKind() == kind && each.getIssues()))
+                .filter(member -> member.getAuthoritiesList().stream()
+                        .anyMatch(each -> each.getKind() == kind && each.getIssues()))
                 .map(MemberAuthorities::getNode)
                 .toList();
-        return Optional.of(holders.isEmpty()
-                ? Check.ISSUER
-                        .warning("quorum", "no running member can issue or renew " + name + " certificates", "start a member that has the key, or replace the CA")
-                        .with("omnirelay quorum ca rotate " + name + " --force")
-                : Check.ISSUER.well("quorum", name + " certificates are issued by " + String.join(", ", holders)));
+        return Optional.of(
+                holders.isEmpty()
+                        ? Check.ISSUER
+                                .warning(
+                                        "quorum",
+                                        "no running member can issue or renew " + name + " certificates",
+                                        "start a member that has the key, or replace the CA")
+                                .with("omnirelay quorum ca rotate " + name + " --force")
+                        : Check.ISSUER.well(
+                                "quorum", name + " certificates are issued by " + String.join(", ", holders)));
     }
 }

@@ -52,7 +52,8 @@ final class CaCommand {
     QuorumCommand quorum;
 
     static ListAuthoritiesResponse list(Session session) {
-        return session.call(AuthorityServiceGrpc.getListAuthoritiesMethod(), ListAuthoritiesRequest.getDefaultInstance());
+        return session.call(
+                AuthorityServiceGrpc.getListAuthoritiesMethod(), ListAuthoritiesRequest.getDefaultInstance());
     }
 
     @Command(description = "Shows the CAs that each member trusts, and those that it issues certificates with.")
@@ -65,7 +66,9 @@ final class CaCommand {
                 case YAML -> streams.out().print(Json.yamlOf(response));
                 case TABLE -> {
                     Table<Row>.Printer printer = TABLE.printer(streams);
-                    response.getMembersList().forEach(member -> member.getAuthoritiesList().forEach(each -> printer.add(new Row(member.getNode(), each))));
+                    response.getMembersList()
+                            .forEach(member -> member.getAuthoritiesList()
+                                    .forEach(each -> printer.add(new Row(member.getNode(), each))));
                     printer.finish();
                     IssuerChecks.of(response).stream()
                             .filter(finding -> finding.result() != Finding.Result.WELL)
@@ -78,29 +81,45 @@ final class CaCommand {
 
     @Command(
             description = "Replaces a CA without downtime. Repeat the command until it exits with 0.",
-            footer = {"", "It exits with 6 while it waits for workloads or clients. Unused join tokens stop working when", "the client CA or the member CA is rotated."})
+            footer = {
+                "",
+                "It exits with 6 while it waits for workloads or clients. Unused join tokens stop working when",
+                "the client CA or the member CA is rotated."
+            })
     int rotate(
             @Parameters(paramLabel = "CA", description = "client, workload, member or raft.") String name,
-            @Option(names = "--clients-ready", description = "Confirms that all clients have their new files.") boolean clientsReady,
-            @Option(names = "--force", description = "Do not wait for workloads to renew their certificates.") boolean force,
-            @Option(names = "--reason", paramLabel = "TEXT", defaultValue = "", description = "Why, for the audit history.") String reason)
+            @Option(names = "--clients-ready", description = "Confirms that all clients have their new files.")
+                    boolean clientsReady,
+            @Option(names = "--force", description = "Do not wait for workloads to renew their certificates.")
+                    boolean force,
+            @Option(
+                            names = "--reason",
+                            paramLabel = "TEXT",
+                            defaultValue = "",
+                            description = "Why, for the audit history.")
+                    String reason)
             throws IOException, InterruptedException {
         CaRotation.Kind kind = Stream.of(CaRotation.Kind.values())
                 .filter(each -> each.toString().equals(name))
                 .findFirst()
                 .orElseThrow(() -> RegistryException.of(
-                        ErrorCode.INVALID_REQUEST, "CA: '" + name + "' is not a CA of the quorum", "Specify client, workload, member or raft."));
+                        ErrorCode.INVALID_REQUEST,
+                        "CA: '" + name + "' is not a CA of the quorum",
+                        "Specify client, workload, member or raft."));
         try (Session session = quorum.session()) {
             new CaRotation(session, layout(), kind, quorum.streams(), clientsReady, force, reason).run();
         }
         return done("the " + kind + " CA was rotated");
     }
 
-    @Command(description = "Replaces the CA file of a context with the CAs of the quorum's servers. Any credential may.")
+    @Command(
+            description = "Replaces the CA file of a context with the CAs of the quorum's servers. Any credential may.")
     int fetch() throws IOException {
         try (Session session = quorum.session()) {
             Path file = session.context().ca();
-            String pem = session.call(AuthorityServiceGrpc.getGetServerTrustMethod(), GetServerTrustRequest.getDefaultInstance()).getServerTrust();
+            String pem = session.call(
+                            AuthorityServiceGrpc.getGetServerTrustMethod(), GetServerTrustRequest.getDefaultInstance())
+                    .getServerTrust();
             if (file == null || pem.isEmpty()) {
                 return done("there is no CA file to update");
             }
@@ -109,10 +128,15 @@ final class CaCommand {
         }
     }
 
-    @Command(name = "renew-admin", description = "Renews the administrator's certificate with a new key, even if it has expired. Needs tls/ca.key.")
+    @Command(
+            name = "renew-admin",
+            description =
+                    "Renews the administrator's certificate with a new key, even if it has expired. Needs tls/ca.key.")
     int renewAdmin() throws IOException {
-        X509Certificate renewed = new AdminCertificate(layout(), Session.load(quorum.meant().readable())).renew();
-        return done("the administrator's certificate is valid until " + renewed.getNotAfter().toInstant());
+        X509Certificate renewed =
+                new AdminCertificate(layout(), Session.load(quorum.meant().readable())).renew();
+        return done("the administrator's certificate is valid until "
+                + renewed.getNotAfter().toInstant());
     }
 
     private Layout layout() {
@@ -121,7 +145,12 @@ final class CaCommand {
 
     private int done(String result) {
         Format format = quorum.global().format();
-        quorum.streams().out().print(format == Format.TABLE ? result + "\n" : Json.in(format, "{\"result\": " + Json.quote(result) + "}"));
+        quorum.streams()
+                .out()
+                .print(
+                        format == Format.TABLE
+                                ? result + "\n"
+                                : Json.in(format, "{\"result\": " + Json.quote(result) + "}"));
         return 0;
     }
 }

@@ -32,7 +32,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Takes the steps of a rotation as far as it can. The new CA and the progress are saved, so a later run resumes. */
-record CaRotation(Session session, Layout layout, Kind kind, Streams streams, boolean clientsReady, boolean force, String reason) {
+record CaRotation(
+        Session session,
+        Layout layout,
+        Kind kind,
+        Streams streams,
+        boolean clientsReady,
+        boolean force,
+        String reason) {
     private static final int POLLS_MAX = 120;
     private static final long POLL_MS = 500;
 
@@ -72,11 +79,16 @@ record CaRotation(Session session, Layout layout, Kind kind, Streams streams, bo
         Credential next = keys.pending(directory(), newest + 1);
         step(Step.STEP_TRUST, next);
         keys.trust(next.certificate());
-        streams.err().println("all members trust " + next.certificate().getSubjectX500Principal().getName());
+        streams.err()
+                .println("all members trust "
+                        + next.certificate().getSubjectX500Principal().getName());
         if (kind.authority.isOnNodes()) {
-            if (known.stream().noneMatch(each -> each.getIssues() && each.getCertificate().equals(next.certificatePem()))) {
+            if (known.stream()
+                    .noneMatch(each -> each.getIssues() && each.getCertificate().equals(next.certificatePem()))) {
                 List<String> waiting = unrenewed("trusted");
-                requireClients(Kind.MEMBER, "every client needs the new CA: run omnirelay quorum ca fetch for each context, and omnirelay quorum link for other regions");
+                requireClients(
+                        Kind.MEMBER,
+                        "every client needs the new CA: run omnirelay quorum ca fetch for each context, and omnirelay quorum link for other regions");
                 requireRenewed(waiting, "to learn the new CA");
             }
             step(Step.STEP_ISSUE, next);
@@ -87,11 +99,17 @@ record CaRotation(Session session, Layout layout, Kind kind, Streams streams, bo
             requireRenewed(unrenewed("issuing"), "to get a certificate of the new CA");
         }
         AdminCertificate admin = new AdminCertificate(layout, session.context());
-        if (kind == Kind.CLIENT && admin.current().filter(held -> !held.getIssuerX500Principal().equals(next.certificate().getSubjectX500Principal())).isPresent()) {
+        if (kind == Kind.CLIENT
+                && admin.current()
+                        .filter(held -> !held.getIssuerX500Principal()
+                                .equals(next.certificate().getSubjectX500Principal()))
+                        .isPresent()) {
             var unused = admin.renew();
             streams.err().println("renewed " + session.context().certificate());
         }
-        requireClients(Kind.CLIENT, "certificates of the former CA will stop working: replace all other copies of the administrator's certificate, and run omnirelay quorum link for other regions");
+        requireClients(
+                Kind.CLIENT,
+                "certificates of the former CA will stop working: replace all other copies of the administrator's certificate, and run omnirelay quorum link for other regions");
         retire(next);
         keys.retireBefore(next.certificate());
         QuorumFiles.delete(directory());
@@ -104,7 +122,9 @@ record CaRotation(Session session, Layout layout, Kind kind, Streams streams, bo
             waiting = step(Step.STEP_RETIRE, next);
         }
         if (!waiting.isEmpty()) {
-            throw paused(waiting + " still present certificates of the former CA", "Their logs say why. Then repeat the command.");
+            throw paused(
+                    waiting + " still present certificates of the former CA",
+                    "Their logs say why. Then repeat the command.");
         }
     }
 
@@ -117,7 +137,8 @@ record CaRotation(Session session, Layout layout, Kind kind, Streams streams, bo
                 .setReason(reason)
                 .build();
         try {
-            return session.call(AuthorityServiceGrpc.getRotateAuthorityMethod(), request).getWaitingForList();
+            return session.call(AuthorityServiceGrpc.getRotateAuthorityMethod(), request)
+                    .getWaitingForList();
         } catch (RegistryException e) {
             if (e.code() == ErrorCode.ALREADY_EXISTS) {
                 // Another rotation has overtaken this one, so this CA can never be used.
@@ -136,12 +157,17 @@ record CaRotation(Session session, Layout layout, Kind kind, Streams streams, bo
             SecretFiles.write(mark, Long.toString(now.getReadInfo().getRevision()));
         }
         long revision = Long.parseLong(Files.readString(mark).strip());
-        long nowSeconds = session.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance()).getTime().getSeconds();
-        List<WorkloadCertificate> issued = session.client().bootstrap().certificates(all).toList();
-        Set<String> renewed = issued.stream().map(WorkloadCertificate::getRenewedFrom).collect(Collectors.toSet());
+        long nowSeconds = session.call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance())
+                .getTime()
+                .getSeconds();
+        List<WorkloadCertificate> issued =
+                session.client().bootstrap().certificates(all).toList();
+        Set<String> renewed =
+                issued.stream().map(WorkloadCertificate::getRenewedFrom).collect(Collectors.toSet());
         return issued.stream()
                 .filter(each -> !each.hasMember() && !each.hasRevokedAt() && !renewed.contains(each.getSerial()))
-                .filter(each -> each.getExpiresAt().getSeconds() > nowSeconds && each.getMeta().getCreateRevision() <= revision)
+                .filter(each -> each.getExpiresAt().getSeconds() > nowSeconds
+                        && each.getMeta().getCreateRevision() <= revision)
                 .map(WorkloadCertificate::getSpiffeId)
                 .toList();
     }
@@ -149,7 +175,8 @@ record CaRotation(Session session, Layout layout, Kind kind, Streams streams, bo
     private void requireRenewed(List<String> waiting, String why) {
         if (!force && !waiting.isEmpty()) {
             throw paused(
-                    "workloads must renew their certificates " + why + " (" + waiting.size() + " left, such as " + waiting.getFirst() + ")",
+                    "workloads must renew their certificates " + why + " (" + waiting.size() + " left, such as "
+                            + waiting.getFirst() + ")",
                     "Repeat the command once they have renewed or expired. With --force it does not wait, and they may have to join again.");
         }
     }
@@ -161,6 +188,7 @@ record CaRotation(Session session, Layout layout, Kind kind, Streams streams, bo
     }
 
     private RegistryException paused(String why, String hint) {
-        return RegistryException.of(ErrorCode.PRECONDITION_FAILED, "the rotation of the " + kind + " CA is paused: " + why, hint);
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED, "the rotation of the " + kind + " CA is paused: " + why, hint);
     }
 }

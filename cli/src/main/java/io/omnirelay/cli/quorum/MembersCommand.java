@@ -138,7 +138,8 @@ final class MembersCommand {
     int remove(
             @Parameters(paramLabel = "NODE", description = "The member's id.") String node,
             @Mixin Why why,
-            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.") boolean force,
+            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.")
+                    boolean force,
             @Option(
                             names = {"-y", "--yes"},
                             description = "Do not ask for confirmation.")
@@ -149,7 +150,8 @@ final class MembersCommand {
                     session,
                     session.call(
                             QuorumServiceGrpc.getRemoveQuorumMemberMethod(),
-                            RemoveQuorumMemberRequest.newBuilder().setForce(force)
+                            RemoveQuorumMemberRequest.newBuilder()
+                                    .setForce(force)
                                     .setOptions(why.options())
                                     .setNode(node)
                                     .build()));
@@ -162,7 +164,8 @@ final class MembersCommand {
             @Parameters(paramLabel = "NEW", description = "The new node's id.") String node,
             @Mixin Where where,
             @Mixin Why why,
-            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.") boolean force,
+            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.")
+                    boolean force,
             @Option(
                             names = {"-y", "--yes"},
                             description = "Do not ask for confirmation.")
@@ -173,7 +176,8 @@ final class MembersCommand {
                     session,
                     session.call(
                             QuorumServiceGrpc.getReplaceQuorumMemberMethod(),
-                            ReplaceQuorumMemberRequest.newBuilder().setForce(force)
+                            ReplaceQuorumMemberRequest.newBuilder()
+                                    .setForce(force)
                                     .setOptions(why.options())
                                     .setReplaced(replaced)
                                     .setNode(node)

@@ -414,7 +414,8 @@ class AccessCommandTest {
         Path team = directory.resolve("team");
         Path ca = ClientContext.load(registry.context()).ca();
         String certificate = Files.readString(ca);
-        Files.writeString(ca, certificate + Pem.encode(CertificateAuthority.newKeys().getPrivate()));
+        Files.writeString(
+                ca, certificate + Pem.encode(CertificateAuthority.newKeys().getPrivate()));
 
         assertThat(out("mesh access grant pay --as ci --namespace pay --cluster eu --context-out " + team))
                 .startsWith("pay may connect until 2027-01-15T08:00:00Z")

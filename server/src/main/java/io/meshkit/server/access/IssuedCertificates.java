@@ -34,7 +34,7 @@ public final class IssuedCertificates {
      * @param recorded  whether the registry has issued a certificate with this serial number to this SPIFFE id
      */
     public IssuedCertificates(String quorumId, @Nullable Path authority, BiPredicate<String, String> recorded) {
-this.quorumId = quorumId;
+        this.quorumId = quorumId;
         this.authority = authority;
         this.recorded = recorded;
     }

@@ -58,11 +58,7 @@ public record AuthorityVerbs(
         }
         String reason = request.getReason().isEmpty() ? "" : ": " + request.getReason();
         Rotation rotation = new Rotation(
-                config,
-                authorities,
-                kind,
-                next,
-                step -> record(principal, "CA rotation: " + step + reason, deadline));
+                config, authorities, kind, next, step -> record(principal, "CA rotation: " + step + reason, deadline));
         requireValid(next);
         if (!authorities.isEnabled()) {
             throw RegistryException.of(

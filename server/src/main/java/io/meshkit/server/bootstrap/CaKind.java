@@ -65,7 +65,8 @@ enum CaKind {
             case RAFT -> List.of(config.raftTls().ca());
         };
         return paths.stream()
-                .map(path -> new AuthorityFile(path, authority, config.clusterId().toString()))
+                .map(path ->
+                        new AuthorityFile(path, authority, config.clusterId().toString()))
                 .toList();
     }
 

@@ -17,8 +17,7 @@ record EarlyRenewal(ServerConfig config) {
      * @param current the newest member CA whose key a member has
      * @return the reason, which stays the same for as long as the CAs do
      */
-    Optional<String> reason(
-            X509Certificate held, Optional<X509Certificate> served, Optional<X509Certificate> current) {
+    Optional<String> reason(X509Certificate held, Optional<X509Certificate> served, Optional<X509Certificate> current) {
         boolean first = FirstCertificates.isOne(held);
         if (ProvisionalCertificate.isOne(held)) {
             return Optional.of("it is provisional");
@@ -30,15 +29,18 @@ record EarlyRenewal(ServerConfig config) {
                 .or(() -> successor(CaKind.RAFT, held))
                 .or(() -> served.flatMap(certificate -> successor(CaKind.CLIENT, certificate)));
         if (newer.isPresent()) {
-            return Optional.of("there is a newer CA, " + newer.get().getSubjectX500Principal().getName() + " ("
-                    + Fingerprints.sha256(List.of(newer.get())) + ")");
+            return Optional.of("there is a newer CA, "
+                    + newer.get().getSubjectX500Principal().getName() + " (" + Fingerprints.sha256(List.of(newer.get()))
+                    + ")");
         }
         return served.filter(certificate -> !first && hasMoreNames(certificate, held))
                 .map(certificate -> "it lacks names of the client port's certificate, which it must replace");
     }
 
     static boolean hasMoreNames(X509Certificate served, X509Certificate held) {
-        return !PeerIdentity.of(held).hosts().containsAll(PeerIdentity.of(served).hosts());
+        return !PeerIdentity.of(held)
+                .hosts()
+                .containsAll(PeerIdentity.of(served).hosts());
     }
 
     /** The newest CA of the kind, if an earlier one has signed the certificate. */

@@ -48,7 +48,12 @@ public final class Issuer {
      * @param setting prefix of the settings that name the files
      * @param noun    name of the key in error messages
      */
-    private Issuer(String setting, String noun, @Nullable Path certificate, @Nullable Path key, @Nullable ReceivedKeys received) {
+    private Issuer(
+            String setting,
+            String noun,
+            @Nullable Path certificate,
+            @Nullable Path key,
+            @Nullable ReceivedKeys received) {
         this.received = received;
         this.setting = setting;
         this.noun = noun;
@@ -174,12 +179,15 @@ public final class Issuer {
                 if (OTHERS.contains(permission)) {
                     throw cannot(
                             "does not use an " + noun + " that others can read",
-                            "chmod 600 the file " + (keyFile.equals(key) ? "of " + setting + ".key" : keyFile.getFileName()),
+                            "chmod 600 the file "
+                                    + (keyFile.equals(key) ? "of " + setting + ".key" : keyFile.getFileName()),
                             null);
                 }
             }
             // The file may contain the key too, and callers get this text.
-            String pem = Pem.certificates(TextFiles.read(certificateFile)).stream().map(Pem::encode).collect(Collectors.joining());
+            String pem = Pem.certificates(TextFiles.read(certificateFile)).stream()
+                    .map(Pem::encode)
+                    .collect(Collectors.joining());
             return new Ready(CertificateAuthority.load(pem, TextFiles.read(keyFile)), pem);
         } catch (IOException | GeneralSecurityException e) {
             throw cannot(

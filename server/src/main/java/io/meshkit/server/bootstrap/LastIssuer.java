@@ -27,7 +27,8 @@ public record LastIssuer(Authorities authorities) implements IssuerGuard {
         if (!lost.isEmpty()) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "without " + leaver + ", no running member could issue or renew certificates: none has the key of the "
+                    "without " + leaver
+                            + ", no running member could issue or renew certificates: none has the key of the "
                             + lost.stream().map(kind -> kind.noun).collect(Collectors.joining(" or the "))
                             + (authorities.isEnabled() ? "" : "; members share keys once the upgrade is finalized")
                             + ". See omnirelay quorum ca status, or repeat with --force",
@@ -45,7 +46,8 @@ public record LastIssuer(Authorities authorities) implements IssuerGuard {
             return List.of();
         }
         return CaKind.ISSUING.stream()
-                .filter(kind -> rest.stream().allMatch(report -> kind.issuerOf(report).isEmpty()))
+                .filter(kind ->
+                        rest.stream().allMatch(report -> kind.issuerOf(report).isEmpty()))
                 .filter(kind -> leaving.stream()
                         .anyMatch(report -> isSilent(report)
                                 ? rest.stream().flatMap(kind::in).findAny().isPresent()

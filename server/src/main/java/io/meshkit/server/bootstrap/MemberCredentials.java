@@ -24,7 +24,10 @@ record MemberCredentials(String setting, Path certificate, Path key, String pair
 
     static MemberCredentials ofClientPort(ServerConfig config) {
         return new MemberCredentials(
-                "tls.client", config.clientTls().certificate(), config.clientTls().key(), "client-");
+                "tls.client",
+                config.clientTls().certificate(),
+                config.clientTls().key(),
+                "client-");
     }
 
     X509Certificate read() throws IOException, CertificateException {
@@ -45,7 +48,8 @@ record MemberCredentials(String setting, Path certificate, Path key, String pair
 
     /** Replaces both in one step. */
     void replace(X509Certificate before, String keyPem, String chainPem) throws IOException, CertificateException {
-        new CredentialFiles(directory(), String.valueOf(key.getFileName()), String.valueOf(certificate.getFileName()), pair)
+        new CredentialFiles(
+                        directory(), String.valueOf(key.getFileName()), String.valueOf(certificate.getFileName()), pair)
                 .replace(
                         before.getSerialNumber().toString(16),
                         Pem.certificate(chainPem).getSerialNumber().toString(16),

@@ -95,7 +95,8 @@ final class OwnAuthorities {
     }
 
     private List<Authority> describe(CaKind kind, List<X509Certificate> presented) throws IOException {
-        Set<X509Certificate> all = new LinkedHashSet<>(kind.files(config).getLast().authorities());
+        Set<X509Certificate> all =
+                new LinkedHashSet<>(kind.files(config).getLast().authorities());
         Optional<X509Certificate> issuing =
                 issuer(kind).map(ready -> ready.authority().root().certificate());
         issuing.ifPresent(all::add);

@@ -189,14 +189,17 @@ final class OwnCertificate {
     }
 
     /** @param served the client port's certificate, if it has names that the new one needs too */
-    private void renew(X509Certificate held, String serial, Optional<X509Certificate> served) throws IOException, GeneralSecurityException {
+    private void renew(X509Certificate held, String serial, Optional<X509Certificate> served)
+            throws IOException, GeneralSecurityException {
         MemberCredentials files = MemberCredentials.ofRaftPort(config);
         // Fails before a certificate is issued that could not be stored.
         var unused = files.directory();
         KeyPair keys = CertificateAuthority.newKeys();
-        JoinResponse answer = ask(held, request(serial, keys).toBuilder()
-                .setServerCertificate(served.map(Pem::encode).orElse(""))
-                .build());
+        JoinResponse answer = ask(
+                held,
+                request(serial, keys).toBuilder()
+                        .setServerCertificate(served.map(Pem::encode).orElse(""))
+                        .build());
         X509Certificate next = Pem.certificate(answer.getCertificateChain());
         if (!next.getPublicKey().equals(keys.getPublic())) {
             throw new GeneralSecurityException("the response contains a certificate for another key");

@@ -81,7 +81,8 @@ public final class ProvisionalCertificate {
                         now.plus(LIFETIME));
         String key = Pem.encode(keys.getPrivate());
         MemberCredentials.ofRaftPort(config).replace(held, key, Pem.encode(made));
-        if (servesOurs && !config.clientTls().certificate().equals(config.raftTls().certificate())) {
+        if (servesOurs
+                && !config.clientTls().certificate().equals(config.raftTls().certificate())) {
             MemberCredentials.ofClientPort(config).replace(served, key, Pem.encode(made));
         }
         LOG.warn("this member's certificates have expired or are no longer trusted: it has signed a provisional one,"

@@ -98,7 +98,8 @@ final class Rotation {
             require(before, this::hasKeyIfWanted, "do not issue with");
         }
         List<String> waiting = lacking(before, report -> former(report).noneMatch(Authority::getInUse));
-        Predicate<MemberAuthorities> retired = report -> former(report).findAny().isEmpty();
+        Predicate<MemberAuthorities> retired =
+                report -> former(report).findAny().isEmpty();
         if (waiting.isEmpty() && !lacking(before, retired).isEmpty()) {
             record("retire the predecessors of");
             authorities.own().retireBefore(kind, generation);
@@ -112,7 +113,8 @@ final class Rotation {
         List<String> policies = authorities.policiesThatGuardCredentials();
         if (!policies.isEmpty()) {
             throw refusal(
-                    "the policies " + policies + " require approvals for new credentials, which a new CA could issue without any",
+                    "the policies " + policies
+                            + " require approvals for new credentials, which a new CA could issue without any",
                     "have a change approved that lifts them, start the rotation, and put them back");
         }
     }

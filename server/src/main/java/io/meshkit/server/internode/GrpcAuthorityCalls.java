@@ -18,8 +18,9 @@ public record GrpcAuthorityCalls(MemberChannels channels) implements AuthorityCa
 
     @Override
     public CompletableFuture<MemberAuthorities> report(NodeId member, boolean synchronize, long timeoutMs) {
-        ReportAuthoritiesRequest request =
-                ReportAuthoritiesRequest.newBuilder().setSynchronize(synchronize).build();
+        ReportAuthoritiesRequest request = ReportAuthoritiesRequest.newBuilder()
+                .setSynchronize(synchronize)
+                .build();
         return GrpcPeerRpc.call(stub(member, timeoutMs), (stub, observer) -> stub.report(request, observer));
     }
 

@@ -51,7 +51,12 @@ public final class MemberChanges {
 
     /** @param executor virtual threads: changes block */
     public MemberChanges(
-            Replica replica, MemberDirectory directory, MemberCalls calls, IssuerGuard issuers, Executor executor, LongSupplier clockMs) {
+            Replica replica,
+            MemberDirectory directory,
+            MemberCalls calls,
+            IssuerGuard issuers,
+            Executor executor,
+            LongSupplier clockMs) {
         this.issuers = issuers;
         this.replica = replica;
         this.directory = directory;
@@ -86,7 +91,11 @@ public final class MemberChanges {
                 Asked asked =
                         new Asked(request.getPrincipal(), request.getRemove().getOptions());
                 NodeId leaver = MemberRequests.node("node", request.getRemove().getNode());
-                yield start("remove", leaver, null, () -> remove(asked, leaver, request.getRemove().getForce()));
+                yield start(
+                        "remove",
+                        leaver,
+                        null,
+                        () -> remove(asked, leaver, request.getRemove().getForce()));
             }
             case REPLACE -> {
                 Asked asked =

@@ -38,10 +38,11 @@ record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwt
     }
 
     private static @Nullable IssuedCertificates issued(ServerConfig config, AccessState access) {
-ServerConfig.Bootstrap bootstrap = config.bootstrap();
+        ServerConfig.Bootstrap bootstrap = config.bootstrap();
         return !bootstrap.issuedOnly()
                 ? null
-                : new IssuedCertificates(config.clusterId().toString(), bootstrap.issuerCertificate(), access::hasIssued);
+                : new IssuedCertificates(
+                        config.clusterId().toString(), bootstrap.issuerCertificate(), access::hasIssued);
     }
 
     /** Whether there is an issuer does not change while the node runs. */

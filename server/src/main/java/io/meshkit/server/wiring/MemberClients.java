@@ -16,4 +16,8 @@ import io.meshkit.server.verbs.leader.LeaderCalls;
  * @param authorities for CAs and issuing keys
  */
 public record MemberClients(
-        LeaderCalls leader, Leadership.MemberCalls leadership, MemberCalls members, LeaseCalls leases, AuthorityCalls authorities) {}
+        LeaderCalls leader,
+        Leadership.MemberCalls leadership,
+        MemberCalls members,
+        LeaseCalls leases,
+        AuthorityCalls authorities) {}

@@ -116,7 +116,13 @@ public record NodeAnswers(
                 new MemberAnswers(
                         replica,
                         directory,
-                        new MemberChanges(replica, directory, others.members(), new LastIssuer(authorities), node.executor(), node.clock()::millis),
+                        new MemberChanges(
+                                replica,
+                                directory,
+                                others.members(),
+                                new LastIssuer(authorities),
+                                node.executor(),
+                                node.clock()::millis),
                         node.version()),
                 new Upgrades(replica, others.members()::members, node.version()),
                 new LeaseAnswers(replica.self(), clients.lessor(), clients.regions()::requireOwn),

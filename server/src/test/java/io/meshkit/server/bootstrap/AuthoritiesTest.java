@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.AbstractStub;
 import io.meshkit.domain.kernel.FeatureLevel;
-import io.omnirelay.transport.Errors;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
@@ -31,6 +30,7 @@ import io.omnirelay.pki.Credential;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
+import io.omnirelay.transport.Errors;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -118,7 +118,8 @@ class AuthoritiesTest {
                                 .build())))
                 .contains("none has the key of the member CA");
 
-        Credential own = CertificateAuthority.create("company", Duration.ofDays(365)).root();
+        Credential own =
+                CertificateAuthority.create("company", Duration.ofDays(365)).root();
         for (String node : quorum.nodes()) {
             for (String file : List.of("raft-ca.pem", "server-ca.pem")) {
                 SecretFiles.write(tls(node, file), Files.readString(tls(node, file)) + own.certificatePem());
@@ -178,6 +179,7 @@ class AuthoritiesTest {
     }
 
     private static String refusal(ThrowingCallable call) {
-        return Errors.of(catchThrowableOfType(StatusRuntimeException.class, call)).getMessage();
+        return Errors.of(catchThrowableOfType(StatusRuntimeException.class, call))
+                .getMessage();
     }
 }

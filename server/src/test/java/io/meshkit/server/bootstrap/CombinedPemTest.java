@@ -15,7 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 class CombinedPemTest {
     @Test
     void keyInTheFileOfACertificate_isNotPassedOn(@TempDir Path directory) throws Exception {
-        Credential root = CertificateAuthority.create("company", Duration.ofDays(1)).root();
+        Credential root =
+                CertificateAuthority.create("company", Duration.ofDays(1)).root();
         Path both = directory.resolve("both.pem");
         SecretFiles.write(both, root.privateKeyPem() + root.certificatePem());
         Issuer issuer = Issuer.ofWorkloads(both, both);

@@ -88,7 +88,8 @@ class FirstCertificatesTest {
                 (node, request, timeoutMs) ->
                         CompletableFuture.failedFuture(RegistryException.of(ErrorCode.NO_LEADER, "is down", "")),
                 () -> clockMs,
-                () -> 0, Optional::empty);
+                () -> 0,
+                Optional::empty);
         // The log's time begins in 1970.
         replica.pass(clockMs);
     }

@@ -138,7 +138,8 @@ class OwnCertificateTest {
                     return CompletableFuture.supplyAsync(() -> answerOf(member, request), Runnable::run);
                 },
                 () -> clockMs,
-                () -> draw, Optional::empty);
+                () -> draw,
+                Optional::empty);
     }
 
     private JoinResponse answerOf(NodeId member, RenewCertificateRequest request) {
@@ -346,7 +347,8 @@ class OwnCertificateTest {
                 },
                 (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
                 () -> clockMs,
-                () -> draw, Optional::empty);
+                () -> draw,
+                Optional::empty);
         passed(0.7);
 
         assertThat(certificate.look()).isEqualTo(OwnCertificate.PAUSE_MS_MAX);
@@ -385,7 +387,8 @@ class OwnCertificateTest {
                 },
                 (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
                 () -> clockMs,
-                () -> draw, Optional::empty);
+                () -> draw,
+                Optional::empty);
         cutOff.look();
         assertThat(issued(asked.getFirst())).as("decided").isNotNull();
         assertThat(serial()).isEqualTo(SERIAL);
@@ -407,7 +410,8 @@ class OwnCertificateTest {
                         .build(),
                 (member, request, timeoutMs) -> CompletableFuture.failedFuture(noKey()),
                 () -> clockMs,
-                () -> draw, Optional::empty);
+                () -> draw,
+                Optional::empty);
 
         assertThat(certificate.look()).isEqualTo(OwnCertificate.PAUSE_MS_MAX);
 

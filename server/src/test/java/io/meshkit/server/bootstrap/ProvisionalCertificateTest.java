@@ -28,7 +28,8 @@ class ProvisionalCertificateTest {
         Instant later = first.getNotAfter().toInstant().plusSeconds(60);
 
         ProvisionalCertificate.issueIfNeeded(config, first.getNotBefore().toInstant());
-        Path identity = Files.createFile(Files.createDirectories(config.dataDirectory()).resolve("identity"));
+        Path identity =
+                Files.createFile(Files.createDirectories(config.dataDirectory()).resolve("identity"));
         ProvisionalCertificate.issueIfNeeded(config, later);
         assertThat(own.read()).isEqualTo(first);
 
@@ -37,6 +38,7 @@ class ProvisionalCertificateTest {
         assertThat(own.read().getNotAfter().toInstant()).isAfter(later);
         assertThat(own.read().getNotBefore()).isEqualTo(first.getNotBefore());
         assertThat(CaKind.MEMBER.trust(config).hasIssued(own.read())).isTrue();
-        assertThat(new EarlyRenewal(config).reason(own.read(), Optional.empty(), Optional.empty())).isPresent();
+        assertThat(new EarlyRenewal(config).reason(own.read(), Optional.empty(), Optional.empty()))
+                .isPresent();
     }
 }

@@ -215,7 +215,9 @@ public final class TeamCommand implements Callable<Integer> {
     /** Leaves out any key that the file contains. */
     private static String certificatesOf(Path file) throws IOException {
         try {
-            return Pem.certificates(Files.readString(file)).stream().map(Pem::encode).collect(Collectors.joining());
+            return Pem.certificates(Files.readString(file)).stream()
+                    .map(Pem::encode)
+                    .collect(Collectors.joining());
         } catch (CertificateException e) {
             throw new IOException(file + ": " + e.getMessage(), e);
         }

@@ -37,7 +37,9 @@ public record AdminCertificate(Layout layout, ClientContext context) {
         if (held.isEmpty() || !Files.exists(layout.tls("ca.key"))) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    held.isEmpty() ? "this context has no certificate of the client CA" : layout.tls("ca.key") + " does not exist",
+                    held.isEmpty()
+                            ? "this context has no certificate of the client CA"
+                            : layout.tls("ca.key") + " does not exist",
                     "Name the directory that quorum init or quorum up created. If the CA's key is lost: omnirelay quorum ca rotate client");
         }
         Path certificate = Objects.requireNonNull(context.certificate());
@@ -46,11 +48,17 @@ public record AdminCertificate(Layout layout, ClientContext context) {
         if (!directory.equals(Layout.directoryOf(key)) || certificate.equals(key)) {
             throw new IOException(certificate + " and its key must be two files in one directory");
         }
-        String spiffeId = PeerIdentity.of(held.get()).spiffeId().orElseThrow(() -> new IOException(certificate + " has no SPIFFE id"));
+        String spiffeId = PeerIdentity.of(held.get())
+                .spiffeId()
+                .orElseThrow(() -> new IOException(certificate + " has no SPIFFE id"));
         Credential next = Issuers.authority(layout.tls(), "ca")
                 .issue(CertificateRequest.forClient("admin", spiffeId, QuorumFiles.VALIDITY));
         tryOut(next, directory.resolve(".admin-trial"));
-        new CredentialFiles(directory, String.valueOf(key.getFileName()), String.valueOf(certificate.getFileName()), "admin-")
+        new CredentialFiles(
+                        directory,
+                        String.valueOf(key.getFileName()),
+                        String.valueOf(certificate.getFileName()),
+                        "admin-")
                 .replace(
                         held.get().getSerialNumber().toString(16),
                         next.certificate().getSerialNumber().toString(16),
@@ -63,8 +71,15 @@ public record AdminCertificate(Layout layout, ClientContext context) {
         try {
             QuorumFiles.write(trial.resolve("admin.pem"), next.certificatePem());
             QuorumFiles.write(trial.resolve("admin.key"), next.privateKeyPem());
-            ClientContext renewed = new ClientContext(context.name(), context.clusterId(), context.endpoints(), context.ca(),
-                    trial.resolve("admin.pem"), trial.resolve("admin.key"), null, context.transport());
+            ClientContext renewed = new ClientContext(
+                    context.name(),
+                    context.clusterId(),
+                    context.endpoints(),
+                    context.ca(),
+                    trial.resolve("admin.pem"),
+                    trial.resolve("admin.key"),
+                    null,
+                    context.transport());
             try (MeshKitClient client = renewed.toBuilder().followPrimary(false).build()) {
                 var unused = client.call(
                         QuorumServiceGrpc.getWhoAmIMethod(),

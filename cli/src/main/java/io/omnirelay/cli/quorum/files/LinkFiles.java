@@ -55,15 +55,21 @@ public record LinkFiles(Layout layout) {
             }
             // The quorum's own CAs come first, followed by those of the regions that it trusts.
             String id = QuorumAuthority.CLIENTS.quorumId(all.getFirst()).orElse("");
-            List<X509Certificate> clients = all.stream().filter(ca -> QuorumAuthority.CLIENTS.generation(id, ca) > 0).toList();
-            List<X509Certificate> members = all.stream().filter(ca -> QuorumAuthority.MEMBERS.generation(id, ca) > 0).toList();
+            List<X509Certificate> clients = all.stream()
+                    .filter(ca -> QuorumAuthority.CLIENTS.generation(id, ca) > 0)
+                    .toList();
+            List<X509Certificate> members = all.stream()
+                    .filter(ca -> QuorumAuthority.MEMBERS.generation(id, ca) > 0)
+                    .toList();
             if (!isRoot(all.getFirst(), QuorumAuthority.CLIENTS) || clients.isEmpty() || members.isEmpty()) {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         file + " does not begin with a quorum's client CA and member CA",
                         hint);
             }
-            return new Authorities(clients.getLast(), Stream.concat(clients.stream(), members.stream()).toList());
+            return new Authorities(
+                    clients.getLast(),
+                    Stream.concat(clients.stream(), members.stream()).toList());
         }
 
         private static boolean isRoot(X509Certificate certificate, QuorumAuthority kind) {

@@ -114,7 +114,8 @@ public final class MemberFiles {
         members.add(NodeYaml.member(spec));
         write(
                 making.config(node),
-                new NodeYaml(answer.getQuorumId(), admission.getQuorumName(), spec, members).ofJoiner(admission.getIssuedOnly()));
+                new NodeYaml(answer.getQuorumId(), admission.getQuorumName(), spec, members)
+                        .ofJoiner(admission.getIssuedOnly()));
         if (isThere) {
             QuorumFiles.moveInto(
                     making.directory(), layout.directory(), List.of(layout.node(node), attemptFile(layout)));
