@@ -2,11 +2,23 @@ package io.meshkit.server.bootstrap;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.process.QuorumFiles;
+import io.meshkit.server.process.TestQuorum;
+import io.meshkit.storage.DurableFiles;
+import io.meshkit.testing.Await;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
+import io.omnirelay.pki.SecretFiles;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -40,5 +52,35 @@ class ProvisionalCertificateTest {
         assertThat(CaKind.MEMBER.trust(config).hasIssued(own.read())).isTrue();
         assertThat(new EarlyRenewal(config).reason(own.read(), Optional.empty(), Optional.empty()))
                 .isPresent();
+    }
+
+    @Test
+    void memberWithANewDiskAndAnExpiredCertificate_rejoins_andGetsOneFromTheRegistry() throws Exception {
+        QuorumFiles files = QuorumFiles.create(directory, 3, Map.of());
+        files.enableRenewal();
+        QuorumFiles.Member lost = files.members().getLast();
+        ServerConfig config = ServerConfig.load(lost.config(), Map.of(), List.of());
+        MemberCredentials own = MemberCredentials.ofRaftPort(config);
+        try (TestQuorum quorum = TestQuorum.start(files, List.of())) {
+            quorum.makeLeader("node-1");
+            Await.every(50).until(() -> quorum.statusOf("node-1").getFeatureLevel() >= FeatureLevel.AUTHORITIES);
+            quorum.stop(lost.node());
+            DurableFiles.deleteTree(config.dataDirectory());
+            Duration life = ProvisionalCertificate.RENEWED_LIFETIME;
+            Instant end = own.read().getNotBefore().toInstant();
+            KeyPair keys = CertificateAuthority.newKeys();
+            CertificateRequest request =
+                    CertificateRequest.forNode(lost.node(), List.of("127.0.0.1"), config.spiffeId(lost.node()), life);
+            X509Certificate expired = QuorumAuthority.FIRST_MEMBERS
+                    .create(files.clusterId().toString(), life)
+                    .certify(keys.getPublic(), request, BigInteger.ONE.shiftLeft(126), end.minus(life), end);
+            SecretFiles.write(own.certificate(), Pem.encode(expired));
+            SecretFiles.write(own.key(), Pem.encode(keys.getPrivate()));
+
+            quorum.startInJvm(lost.node(), "node.initial-state=existing", "tls.reload-interval-ms=1000");
+
+            quorum.awaitReady(lost.node());
+            Await.until("it renews the provisional certificate", () -> !FirstCertificates.isOne(own.read()));
+        }
     }
 }
