@@ -172,7 +172,8 @@ public final class Issuer {
 
     private Ready load(@Nullable Path certificateFile, @Nullable Path keyFile) {
         if (certificateFile == null || keyFile == null) {
-            throw cannot("has no " + noun, "see which members have it: omnirelay quorum ca status", null);
+            String hint = "set " + setting + ".certificate and " + setting + ".key";
+            throw cannot("has no " + noun, hint + ", see omnirelay quorum ca status", null);
         }
         try {
             for (PosixFilePermission permission : Files.getPosixFilePermissions(keyFile)) {

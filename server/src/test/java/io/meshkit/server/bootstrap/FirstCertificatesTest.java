@@ -22,6 +22,7 @@ import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
@@ -151,7 +152,7 @@ class FirstCertificatesTest {
     }
 
     @Test
-    void clientPortsCertificate_ofSomebodyElse_orForMoreNames_isLeftAlone() throws Exception {
+    void clientPortsCertificate_ofSomebodyElse_isLeftAlone_andOurOwnKeepsItsNames() throws Exception {
         raise();
         String id = config.spiffeId("node-1");
         Credential bought = CertificateAuthority.create("public", LIFE)
@@ -166,7 +167,8 @@ class FirstCertificatesTest {
         write("server", wider);
         certificate.look();
 
-        assertThat(held("server")).isEqualTo(wider.certificate());
+        assertThat(held("server")).isEqualTo(held("raft"));
+        assertThat(PeerIdentity.of(held("server")).hosts()).contains("mesh.example.org");
         assertThat(QuorumAuthority.MEMBERS.hasIssued(held("raft"))).isTrue();
     }
 
