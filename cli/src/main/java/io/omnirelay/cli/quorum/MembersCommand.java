@@ -138,6 +138,8 @@ final class MembersCommand {
     int remove(
             @Parameters(paramLabel = "NODE", description = "The member's id.") String node,
             @Mixin Why why,
+            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.")
+                    boolean force,
             @Option(
                             names = {"-y", "--yes"},
                             description = "Do not ask for confirmation.")
@@ -149,6 +151,7 @@ final class MembersCommand {
                     session.call(
                             QuorumServiceGrpc.getRemoveQuorumMemberMethod(),
                             RemoveQuorumMemberRequest.newBuilder()
+                                    .setForce(force)
                                     .setOptions(why.options())
                                     .setNode(node)
                                     .build()));
@@ -161,6 +164,8 @@ final class MembersCommand {
             @Parameters(paramLabel = "NEW", description = "The new node's id.") String node,
             @Mixin Where where,
             @Mixin Why why,
+            @Option(names = "--force", description = "Remove it even if no other member can issue certificates.")
+                    boolean force,
             @Option(
                             names = {"-y", "--yes"},
                             description = "Do not ask for confirmation.")
@@ -172,6 +177,7 @@ final class MembersCommand {
                     session.call(
                             QuorumServiceGrpc.getReplaceQuorumMemberMethod(),
                             ReplaceQuorumMemberRequest.newBuilder()
+                                    .setForce(force)
                                     .setOptions(why.options())
                                     .setReplaced(replaced)
                                     .setNode(node)

@@ -52,6 +52,7 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
         if (request.hasFirstCertificate()) {
             MemberIdentities.checkFirst(request.getFirstCertificate(), check);
         }
+        MemberIdentities.checkAdded(request.getAddedHostsList(), check);
     }
 
     @Override
@@ -141,6 +142,11 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
                 .clearIssuedByQuorum();
         if (context.mayShareCredentials()) {
             next.setJoinedAt(CertificateCopies.joinedAt(current));
+        }
+        for (String host : request.getAddedHostsList()) {
+            if (next.hasMember() && !next.getMember().getHostsList().contains(host)) {
+                next.getMemberBuilder().addHosts(host);
+            }
         }
         return Certificates.issue(context, next.build());
     }

@@ -28,16 +28,11 @@ public final class Trust {
         this.setting = setting;
     }
 
-    /** @throws RegistryException PRECONDITION_FAILED if the file cannot be read */
-    String pem() {
-        try {
-            return TextFiles.read(file);
-        } catch (IOException e) {
-            throw cannot(e);
-        }
-    }
-
-    /** Only the certificates of the file, as PEM. */
+    /**
+     * The certificates of the file as PEM, without any key that it contains.
+     *
+     * @throws RegistryException PRECONDITION_FAILED if the file cannot be read
+     */
     public String anchorPem() {
         return certificates().stream().map(Pem::encode).collect(Collectors.joining());
     }
@@ -53,20 +48,40 @@ public final class Trust {
 
     /** Whether one of them has signed the certificate. */
     boolean hasIssued(X509Certificate certificate) {
-        return certificates().stream().anyMatch(authority -> {
-            try {
-                certificate.verify(authority.getPublicKey());
-                return true;
-            } catch (GeneralSecurityException e) {
-                return false;
-            }
-        });
+        return position(certificate) >= 0;
     }
 
-    private List<X509Certificate> certificates() {
+    /**
+     * The index of the certificate in the file or, failing that, of the CA that has signed it; −1 if there is neither.
+     * New CAs are appended, so a higher position means a newer CA.
+     */
+    int position(X509Certificate certificate) {
+        List<X509Certificate> all = certificates();
+        int position = all.indexOf(certificate);
+        for (int i = 0; i < all.size() && position < 0; i++) {
+            if (hasSigned(all.get(i), certificate)) {
+                position = i;
+            }
+        }
+        return position;
+    }
+
+    static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
         try {
-            return Pem.certificates(pem());
-        } catch (CertificateException e) {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
+    }
+
+    List<X509Certificate> certificates() {
+        try {
+            return Pem.certificates(TextFiles.read(file));
+        } catch (IOException | CertificateException e) {
             throw cannot(e);
         }
     }

@@ -48,6 +48,7 @@ public final class MemberTls implements TlsWatcher.Target {
     private final OutgoingConnections toRaftPorts = new OutgoingConnections();
     private final OutgoingConnections toNodePorts = new OutgoingConnections();
     private volatile Contexts current;
+    private volatile Runnable changed = () -> {};
 
     private MemberTls(ServerConfig config, MemberRevocationCheck standing, ServerTls tls) {
         this.config = config;
@@ -85,6 +86,12 @@ public final class MemberTls implements TlsWatcher.Target {
         Contexts next = contexts(tls);
         raft.replace(tls);
         current = next;
+        changed.run();
+    }
+
+    /** Sets what runs once new certificates are in use. */
+    public void afterEachChange(Runnable action) {
+        changed = action;
     }
 
     @Override
