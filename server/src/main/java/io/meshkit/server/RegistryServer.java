@@ -9,6 +9,7 @@ import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.config.Effective;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.lifecycle.Hooks;
+import io.meshkit.server.lifecycle.NameCache;
 import io.meshkit.server.lifecycle.NativeDirectory;
 import io.meshkit.server.lifecycle.ServerHook;
 import io.meshkit.server.lifecycle.StartSequence;
@@ -53,6 +54,7 @@ public final class RegistryServer {
     }
 
     public static void main(String[] arguments) {
+        NameCache.shorten();
         int status = run(System.getenv(), System.out, System.err, arguments);
         if (status != 0) {
             System.exit(status);

@@ -81,6 +81,8 @@ public final class MemberChannels implements AutoCloseable {
                         host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
                         Integer.parseInt(address.substring(colon + 1)))
                 .sslContext(tls.client(node.value()))
+                // Members call each other directly, as Raft does, whatever proxy the JVM is given for other traffic.
+                .proxyDetector(target -> null)
                 .executor(executor)
                 .intercept(silence)
                 .idleTimeout(30, TimeUnit.DAYS)
