@@ -22,14 +22,12 @@ import io.meshkit.v1.ListSharedCredentialsResponse;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.SharedCredentials.Authority;
 import io.omnirelay.pki.Pem;
-import io.omnirelay.transport.internal.PemTexts;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Supplier;
 
 /** Tells other regions and workloads what they need to know about shared credentials. Thread: any number. */
 public final class CredentialSource implements ApplyListener {
@@ -38,15 +36,15 @@ public final class CredentialSource implements ApplyListener {
 
     private final Replica replica;
     private final String quorumId;
-    private final @Nullable Path workloadCa;
+    private final Supplier<List<X509Certificate>> workloadCas;
     /** No credential has changed after this revision, so a caller that has seen it needs no scan. */
     private final AtomicLong changedRevision = new AtomicLong();
 
-    /** @param workloadCa the file of {@code bootstrap.issuer.certificate}; null if this node has none */
-    public CredentialSource(Replica replica, String quorumId, @Nullable Path workloadCa) {
+    /** @param workloadCas those of this region */
+    public CredentialSource(Replica replica, String quorumId, Supplier<List<X509Certificate>> workloadCas) {
         this.replica = replica;
         this.quorumId = quorumId;
-        this.workloadCa = workloadCa;
+        this.workloadCas = workloadCas;
     }
 
     @Override
@@ -112,19 +110,18 @@ public final class CredentialSource implements ApplyListener {
         return complete.build();
     }
 
-    /** An unreadable file must not hold up revocations. The node reports it when it has to issue a certificate. */
     private List<Authority> own() {
-        try {
-            return workloadCa == null
-                    ? List.of()
-                    : List.of(Authority.newBuilder()
-                            .setQuorumId(quorumId)
-                            .setCertificate(ByteString.copyFrom(Pem.certificates(PemTexts.read(workloadCa))
-                                    .getFirst()
-                                    .getEncoded()))
-                            .build());
-        } catch (IOException | CertificateException e) {
-            return List.of();
+        List<Authority> own = new ArrayList<>();
+        for (X509Certificate authority : workloadCas.get()) {
+            try {
+                own.add(Authority.newBuilder()
+                        .setQuorumId(quorumId)
+                        .setCertificate(ByteString.copyFrom(authority.getEncoded()))
+                        .build());
+            } catch (CertificateException e) {
+                throw new IllegalStateException("a certificate that was parsed cannot be encoded", e);
+            }
         }
+        return own;
     }
 }

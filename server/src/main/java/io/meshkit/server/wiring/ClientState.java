@@ -5,6 +5,7 @@ import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.DenialBook;
 import io.meshkit.server.access.Denials;
 import io.meshkit.server.access.RegionAuthorities;
+import io.meshkit.server.bootstrap.WorkloadAuthorities;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
@@ -90,8 +91,8 @@ public record ClientState(
         leaseMetrics.register(lessor::counts);
         Rebalancer rebalancer = new Rebalancer(new RebalanceMetrics(node.metrics()), replica, clock);
         Regions regions = new Regions(replica, node.clusterId(), LinkIdentity.of(config), clock);
-        CredentialSource sharedCredentials = new CredentialSource(
-                replica, node.clusterId(), config.bootstrap().issuerCertificate());
+        CredentialSource sharedCredentials =
+                new CredentialSource(replica, node.clusterId(), () -> WorkloadAuthorities.of(config));
         Discovery discovery = new Discovery(replica);
         ExperimentWatch experiments = new ExperimentWatch(replica, node.disturbance(), clock);
         List.of(livePolicy, access, hub, lessor, rebalancer, regions, sharedCredentials, discovery, experiments)
