@@ -27,7 +27,7 @@ final class BootstrapSettings {
                                     + " node signs only with a key that another member has shared.")
                     .hazard("if this CA also signs server certificates, anyone who can read this node's disk can"
                             + " impersonate a server"),
-            path(KEY, "", "The CA's unencrypted EC key, as PKCS #8 PEM; readable only by its owner (mode 0600).")
+            path(KEY, "", "The CA's unencrypted EC key, as PEM; readable only by its owner (mode 0600).")
                     .hazard("anyone with this key can impersonate any workload until the CA is replaced"),
             toggle(
                             "bootstrap.issuer.issued-only",
@@ -45,7 +45,7 @@ final class BootstrapSettings {
                                     + " that another member has shared.")
                     .hazard("in tls.client.ca it would let anyone with its key create administrators, so the node then"
                             + " refuses to issue certificates"),
-            path(MEMBER_KEY, "", "The CA's unencrypted EC key, as PKCS #8 PEM; readable only by its owner (mode 0600).")
+            path(MEMBER_KEY, "", "The CA's unencrypted EC key, as PEM; readable only by its owner (mode 0600).")
                     .hazard("anyone with this key can impersonate any member until the CA is replaced"),
             toggle(
                             "bootstrap.share-issuing-keys",
