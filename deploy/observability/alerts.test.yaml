@@ -515,3 +515,18 @@ tests:
         eval_time: 40m
         exp_samples:
           - {labels: '{alertname="MeshkitBackfillStuck"}', value: 1}
+
+  - name: one member can issue workload certificates, and none can issue member certificates
+    interval: 1m
+    input_series:
+      - {series: 'up{job="meshkit", instance="a"}', values: '1+0x60'}
+      - {series: 'up{job="meshkit", instance="b"}', values: '1+0x60'}
+      - {series: 'meshkit_issuing_key{job="meshkit", instance="a", ca="workload"}', values: '1+0x60'}
+      - {series: 'meshkit_issuing_key{job="meshkit", instance="b", ca="workload"}', values: '0+0x60'}
+      - {series: 'meshkit_issuing_key{job="meshkit", instance="a", ca="member"}', values: '0+0x60'}
+      - {series: 'meshkit_issuing_key{job="meshkit", instance="b", ca="member"}', values: '0+0x60'}
+    promql_expr_test:
+      - expr: count by (alertname, ca) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MeshkitNoIssuer", ca="member"}', value: 1}
