@@ -9,7 +9,6 @@ import io.omnirelay.transport.LibraryFixture;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.grpc.InteropFixture;
 import java.io.IOException;
-import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -21,6 +20,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import tech.kwik.core.log.NullLogger;
 import tech.kwik.flupke.Http3ClientBuilder;
 
 /** HTTP/3 as flupke speaks it: QUIC, TLS and QPACK in plain Java, nothing of it shared with the server. */
@@ -29,22 +29,28 @@ class FlupkeIT {
     private static HttpClient client() {
         return ((Http3ClientBuilder) new Http3ClientBuilder().connectTimeout(Duration.ofSeconds(10)))
                 .trustManager(TestPki.trustManager())
+                .logger(new HoldingLogger())
                 .build();
     }
 
-    /**
-     * flupke's QUIC sends its ClientHello before it notes that it has. An answer in between ends the handshake without a
-     * reason, or, if it is a Retry, because there is no ClientHello to send again. Only these are tried once more.
-     */
     private static <T> HttpResponse<T> send(HttpRequest request, HttpResponse.BodyHandler<T> body) throws Exception {
-        try {
-            return client().send(request, body);
-        } catch (ConnectException e) {
-            String reason = String.valueOf(e.getMessage());
-            if (!reason.equals("Handshake error: ") && !reason.contains("HandshakeMessage.getBytes()")) {
-                throw e;
+        return client().send(request, body);
+    }
+
+    /**
+     * flupke's QUIC sends its ClientHello before it records that it has, and an answer in between fails the handshake. It
+     * logs each datagram before it processes it, so the logger can hold the answer back until the caller is ready.
+     */
+    private static final class HoldingLogger extends NullLogger {
+        private final Thread caller = Thread.currentThread();
+        private volatile boolean ready;
+
+        @Override
+        public void raw(String message, ByteBuffer data, int offset, int length) {
+            while (!ready) {
+                ready = Arrays.stream(caller.getStackTrace())
+                        .noneMatch(frame -> frame.getMethodName().equals("startHandshake"));
             }
-            return client().send(request, body);
         }
     }
 
