@@ -20,8 +20,13 @@ class VerbTableTest {
     private static final String HEAD = "| gRPC | REST | scope | kind |\n|---|---|---|---|\n";
 
     /** Open to any caller that presents the credential that they are about. */
-    private static final Map<String, String> OF_CREDENTIALS =
-            Map.of("Join", "a join token", "RenewCertificate", "a workload certificate");
+    private static final Map<String, String> OF_CREDENTIALS = Map.of(
+            "Join",
+            "a join token",
+            "RenewCertificate",
+            "a workload certificate",
+            "ListSharedCredentials",
+            "the nodes of other regions");
 
     @Test
     void table_isWhatTheProtosSay() throws Exception {
@@ -49,9 +54,15 @@ class VerbTableTest {
     }
 
     private static String caller(Verb verb) {
-        return verb.rule().getSelf()
-                ? OF_CREDENTIALS.getOrDefault(verb.name(), "any authenticated caller")
-                : "mesh." + verb.scope().name().substring("SCOPE_".length()).toLowerCase(Locale.ROOT);
+        return OF_CREDENTIALS.getOrDefault(
+                verb.name(),
+                verb.rule().getSelf()
+                        ? "any authenticated caller"
+                        : "mesh."
+                                + verb.scope()
+                                        .name()
+                                        .substring("SCOPE_".length())
+                                        .toLowerCase(Locale.ROOT));
     }
 
     private static String paths(Verb verb) {
