@@ -530,3 +530,17 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="MeshkitNoIssuer", ca="member"}', value: 1}
+
+  - name: a clock has jumped back, and log time is ahead
+    interval: 1m
+    input_series:
+      - {series: 'meshkit_clock_offset_seconds{job="meshkit", instance="a"}', values: '-3600+0x20'}
+      - {series: 'meshkit_clock_offset_seconds{job="meshkit", instance="b"}', values: '0+0x20'}
+      - {series: 'meshkit_log_time_ahead_seconds{job="meshkit", instance="a"}', values: '86400+0x20'}
+      - {series: 'meshkit_log_time_ahead_seconds{job="meshkit", instance="b"}', values: '86400+0x20'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", alertname=~"MeshkitClock.*|MeshkitLogTime.*"})
+        eval_time: 10m
+        exp_samples:
+          - {labels: '{alertname="MeshkitClockWrong", instance="a"}', value: 1}
+          - {labels: '{alertname="MeshkitLogTimeAhead"}', value: 1}

@@ -196,6 +196,20 @@ groups:
         annotations:
           summary: No running member of {{ $labels.job }} can issue {{ $labels.ca }} certificates
           runbook_url: docs/alerts.md#meshkitnoissuer
+      - alert: MeshkitClockWrong
+        expr: meshkit_clock_offset_seconds != 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The system clock of {{ $labels.instance }} differs from the time of its quorum
+          runbook_url: docs/alerts.md#meshkitclockwrong
+      - alert: MeshkitLogTimeAhead
+        expr: min by (job) (meshkit_log_time_ahead_seconds) > 60
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: The log time of {{ $labels.job }} is {{ $value | humanizeDuration }} ahead
+          runbook_url: docs/alerts.md#meshkitlogtimeahead
       - alert: MeshkitAdministrationEnds
         expr: min by (job) (meshkit_access_admin_seconds) < 1209600
         for: 1h

@@ -10,8 +10,8 @@ import io.meshkit.client.MeshKitClient;
 import io.meshkit.jepsen.clock.FakeClock;
 import io.meshkit.process.NodeProcess;
 import io.meshkit.testing.Await;
+import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.QuorumServiceGrpc;
-import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
@@ -139,18 +139,19 @@ final class Ageing {
         reconnectClients();
     }
 
-    /** Each member notices the jump up to a second later. */
+    /** Each member notices the jump up to a second later, and follows it only once an administrator confirms it. */
     private void confirmTime(Instant expected) {
         for (String node : members.keySet()) {
-            Await.every(100).until(() -> time(node).isAfter(expected));
+            Await.every(100).until(() -> systemTime(node).isAfter(expected));
         }
+        ok("quorum repair-clock");
     }
 
-    private Instant time(String node) {
+    private Instant systemTime(String node) {
         try (MeshKitClient client = MeshKitClient.open(ClientContext.load(admin))) {
             return Instant.ofEpochSecond(client.call(
-                            QuorumServiceGrpc.getWhoAmIMethod(),
-                            WhoAmIRequest.getDefaultInstance(),
+                            QuorumServiceGrpc.getGetQuorumStatusMethod(),
+                            GetQuorumStatusRequest.getDefaultInstance(),
                             CallSettings.DEFAULT.withNode(node))
                     .getTime()
                     .getSeconds());

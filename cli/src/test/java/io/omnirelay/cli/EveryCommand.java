@@ -43,6 +43,7 @@ final class EveryCommand {
             "quorum status",
             "quorum hash",
             "quorum transfer-leadership node-2",
+            "quorum repair-clock",
             "quorum snapshot",
             "quorum upgrade finalize --yes",
             "quorum ca status",

@@ -15,6 +15,8 @@ import io.meshkit.v1.ListQuorumMembersRequest;
 import io.meshkit.v1.ListQuorumMembersResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.RemoveQuorumMemberRequest;
+import io.meshkit.v1.RepairClockRequest;
+import io.meshkit.v1.RepairClockResponse;
 import io.meshkit.v1.ReplaceQuorumMemberRequest;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
@@ -85,6 +87,15 @@ public class QuorumApi {
 
     public CompletableFuture<GetStateHashResponse> stateHashAsync(GetStateHashRequest request) {
         return client.callAsync(QuorumServiceGrpc.getGetStateHashMethod(), request);
+    }
+
+    /** Makes the members use the time of their system clocks, and moves log time back if it is ahead of that. */
+    public RepairClockResponse repairClock(RepairClockRequest request) {
+        return Answer.of(repairClockAsync(request));
+    }
+
+    public CompletableFuture<RepairClockResponse> repairClockAsync(RepairClockRequest request) {
+        return client.callAsync(QuorumServiceGrpc.getRepairClockMethod(), request);
     }
 
     public TransferLeadershipResponse transferLeadership(String node) {

@@ -44,7 +44,7 @@ public final class StateMeta {
         return StateRows.read(view).getRevision();
     }
 
-    /** Log time of the last applied entry, Unix ms; 0 before the first. Never goes back. */
+    /** Log time of the last applied entry, Unix ms; 0 before the first. Only a repair moves it back. */
     public static long lastAppliedTimeMs(StoreView view) {
         return StateRows.read(view).getTimeMs();
     }

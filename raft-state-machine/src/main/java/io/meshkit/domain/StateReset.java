@@ -70,6 +70,7 @@ public final class StateReset {
                 .setTimeMs(now.getTimeMs())
                 .setLastGrant(now.getLastGrant())
                 .clearJournalGaps()
+                .clearRewinds()
                 .setChainHash(hash)
                 .setAuditBaseHash(hash)
                 .setAuditOldestRevision(revision + 1)

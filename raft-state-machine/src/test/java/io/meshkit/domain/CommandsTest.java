@@ -52,6 +52,7 @@ import io.meshkit.v1.RemoveLeftPeersRequest;
 import io.meshkit.v1.ReplicateRequest;
 import io.meshkit.v1.ReplicationProto;
 import io.meshkit.v1.ResignRequest;
+import io.meshkit.v1.RewindLogTimeRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.Services;
 import io.meshkit.v1.SettleLeasesRequest;
@@ -76,6 +77,7 @@ class CommandsTest {
             CompactJournalRequest.getDescriptor(),
             ForgetExpiredRequest.getDescriptor(),
             RemoveLeftPeersRequest.getDescriptor(),
+            RewindLogTimeRequest.getDescriptor(),
             RecoverRequest.getDescriptor(),
             RaiseFeatureLevelRequest.getDescriptor(),
             SeedAccessRequest.getDescriptor(),

@@ -3,6 +3,7 @@ package io.meshkit.server;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.lifecycle.LivenessReporter;
@@ -56,7 +57,8 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
         this.live = live;
         this.reloader = reloader;
         this.version = version;
-        this.clock = clock;
+        // A restart within the process keeps what is known about the system clock.
+        this.clock = CheckedClock.of(clock);
         this.hook = hook;
         this.halt = halt;
         this.livenessReporter = new LivenessReporter(this, hook);

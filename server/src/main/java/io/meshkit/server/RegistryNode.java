@@ -9,12 +9,14 @@ import io.meshkit.raft.ratis.QuorumReplica;
 import io.meshkit.server.bootstrap.MemberRenewal;
 import io.meshkit.server.bootstrap.ProvisionalCertificate;
 import io.meshkit.server.bootstrap.RenewalAnswers;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskWatch;
 import io.meshkit.server.internode.AuthorityNodeService;
+import io.meshkit.server.internode.ClockNodeService;
 import io.meshkit.server.internode.LeaseNodeService;
 import io.meshkit.server.internode.MemberNodeService;
 import io.meshkit.server.internode.NodeServer;
@@ -27,6 +29,7 @@ import io.meshkit.server.members.MemberWatch;
 import io.meshkit.server.observe.EntryMetrics;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
+import io.meshkit.server.timekeeping.ClockWatch;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.wiring.AppliedEntries;
 import io.meshkit.server.wiring.ClientService;
@@ -77,7 +80,7 @@ final class RegistryNode implements AutoCloseable {
             throws ConfigException, StartupException {
         Closing closing = new Closing();
         try {
-            return assemble(live, reloader, version, clock, start, fatal, closing);
+            return assemble(live, reloader, version, CheckedClock.of(clock), start, fatal, closing);
         } catch (ConfigException | StartupException | RuntimeException e) {
             closing.close();
             throw e;
@@ -88,7 +91,7 @@ final class RegistryNode implements AutoCloseable {
             LiveConfig live,
             Reloader reloader,
             String version,
-            NodeClock clock,
+            CheckedClock clock,
             StartSequence start,
             FatalHandler fatal,
             Closing closing)
@@ -208,11 +211,16 @@ final class RegistryNode implements AutoCloseable {
                                 List.of(
                                         new LeaseNodeService(answers.leases()),
                                         new AuthorityNodeService(answers.authorities()),
+                                        new ClockNodeService(answers.clocks()),
                                         new MemberNodeService(
                                                 answers.replica(), answers.members(), answers.upgrades(), renewals)),
                                 node.tracing(),
                                 node.clock(),
                                 node.executor()));
+        node.closing()
+                .add(
+                        "watch over the clock",
+                        ClockWatch.start(answers.clocks(), answers.replica(), answers.leadership()));
         node.closing()
                 .add(
                         "certificate of this member",

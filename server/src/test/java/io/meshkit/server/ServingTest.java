@@ -114,7 +114,7 @@ class ServingTest {
                 ManagedChannel withoutCertificate = quorum.channel(NODE);
                 Await.until(() -> is(ServingStatus.SERVING, withoutCertificate));
 
-                quorum.clock(NODE).jump(Duration.ofDays(2));
+                quorum.clock(NODE).advance(Duration.ofDays(2));
 
                 Await.until(() ->
                         expiring.stream().allMatch(channel -> channel.getState(false) != ConnectivityState.READY));

@@ -39,6 +39,10 @@ public final class MemberChecks {
         findings.add(votes(members));
         findings.add(versions(members));
         findings.addAll(clocks(members));
+        members.stream()
+                .flatMap(member -> member.status().getClockWarningsList().stream())
+                .distinct()
+                .forEach(warning -> findings.add(Check.CLOCK.warning("quorum", warning, "")));
         findings.addAll(CertificateChecks.ofMembers(members, now));
         return findings;
     }

@@ -41,6 +41,7 @@ public final class QuorumCommand {
             StatusCommand.class,
             HashCommand.class,
             TransferLeadershipCommand.class,
+            RepairClockCommand.class,
             SnapshotCommand.class,
             MembersCommand.class,
             CaCommand.class,

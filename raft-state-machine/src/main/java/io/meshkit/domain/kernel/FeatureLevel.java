@@ -43,6 +43,8 @@ public final class FeatureLevel {
     public static final int SHARED_CREDENTIALS = 3;
     /** Members share issuing keys, and CAs can be rotated. A member's renewed certificate can gain names. */
     public static final int AUTHORITIES = 3;
+    /** Log time can be moved back. */
+    public static final int REWIND = 3;
 
     /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
     public static final int NEWEST = 3;

@@ -6,6 +6,7 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.LogTimeRewind;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.RestoreRow;
@@ -61,6 +62,9 @@ final class StateCounters {
     /** The revisions that are missing between kept audit entries, oldest first. Immutable. */
     List<RevisionRange> journalGaps;
 
+    /** Immutable. */
+    List<LogTimeRewind> rewinds;
+
     private final TreeMap<String, Long> counts;
 
     private StateCounters(StateRow row) {
@@ -86,6 +90,7 @@ final class StateCounters {
         region = row.getRegion();
         lastModRevision = row.getLastModRevision();
         journalGaps = row.getJournalGapsList();
+        rewinds = row.getRewindsList();
         counts = new TreeMap<>();
         for (StateRow.RecordCount count : row.getCountsList()) {
             counts.put(count.getKind(), count.getRecords());
@@ -115,6 +120,7 @@ final class StateCounters {
         region = other.region;
         lastModRevision = other.lastModRevision;
         journalGaps = other.journalGaps;
+        rewinds = other.rewinds;
         counts = new TreeMap<>(other.counts);
     }
 
@@ -211,7 +217,10 @@ final class StateCounters {
         if (!region.getName().isEmpty()) {
             row.setRegion(region);
         }
-        row.setEpochBase(epochBase).setLastModRevision(lastModRevision).addAllJournalGaps(journalGaps);
+        row.setEpochBase(epochBase)
+                .setLastModRevision(lastModRevision)
+                .addAllJournalGaps(journalGaps)
+                .addAllRewinds(rewinds);
         for (Map.Entry<String, Long> count : counts.entrySet()) {
             row.addCountsBuilder().setKind(count.getKey()).setRecords(count.getValue());
         }

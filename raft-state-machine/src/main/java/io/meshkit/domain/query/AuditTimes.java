@@ -3,6 +3,7 @@ package io.meshkit.domain.query;
 import com.google.protobuf.Timestamp;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KeptRevisions;
+import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StorageException;
@@ -12,7 +13,7 @@ import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.StateRow;
 
 /**
- * Converts times to revisions. Log time never goes back, so the entries are sorted by time too, and the first one at
+ * Converts times to revisions. The entries are sorted by {@link LogTime#of} too, so the first one at
  * or after a time is found by binary search.
  */
 final class AuditTimes {
@@ -61,7 +62,7 @@ final class AuditTimes {
             if (entry == null) {
                 throw new StorageException("the audit history has no entry of revision " + kept.revisionAt(middle));
             }
-            if (compare(entry.getTime(), time) < 0) {
+            if (compare(LogTime.of(state, entry), time) < 0) {
                 low = middle + 1;
             } else {
                 high = middle;

@@ -3,6 +3,7 @@ package io.meshkit.domain.upkeep;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.records.PeerIndexes;
@@ -14,6 +15,7 @@ import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RemoveLeftPeersRequest;
+import io.meshkit.v1.RewindLogTimeRequest;
 import io.meshkit.v1.UpkeepResponse;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -33,6 +35,10 @@ public final class UpkeepHandlers {
                         (request, check) -> {},
                         (context, request) -> ExpiredApprovals.sweep(context)),
                 new Upkeep<>(RemoveLeftPeersRequest.getDefaultInstance(), LeftPeers::check, LeftPeers::remove),
+                new Upkeep<>(
+                        RewindLogTimeRequest.getDefaultInstance(),
+                        UpkeepHandlers::check,
+                        (context, request) -> LogTime.rewind(context, request.getTimeMs())),
                 new Upkeep<>(
                         NoteReloadRequest.getDefaultInstance(),
                         (request, check) -> {},
@@ -87,6 +93,10 @@ public final class UpkeepHandlers {
 
     private static void check(RaiseFeatureLevelRequest request, Check check) {
         check.that(request.getLevel() > 0, "level", "the level is " + request.getLevel(), "a feature level ≥ 1");
+    }
+
+    private static void check(RewindLogTimeRequest request, Check check) {
+        check.that(request.getTimeMs() > 0, "timeMs", "the time is " + request.getTimeMs(), "a time after 1970");
     }
 
     private static void raise(CommandContext context, RaiseFeatureLevelRequest request) {

@@ -96,15 +96,22 @@ public final class Issuer {
 
     /** A key that is ready to sign. @param pem the authority's certificate and its issuers */
     record Ready(CertificateAuthority authority, String pem) {
-        /** Signs the certificate that the state has decided on, and returns its chain. */
-        String sign(PublicKey publicKey, WorkloadCertificate decided) {
+        /**
+         * Signs the certificate that the state has decided on, and returns its chain.
+         *
+         * @param replaced a member's former certificate, from whose beginning the new one is valid too. If one that
+         *     was issued while the clocks were ahead began in the future, nobody could connect to repair that.
+         */
+        String sign(PublicKey publicKey, WorkloadCertificate decided, @Nullable X509Certificate replaced) {
             Instant issuedAt = Instant.ofEpochMilli(Times.unixMs(decided.getIssuedAt()));
             Instant expiresAt = Instant.ofEpochMilli(Times.unixMs(decided.getExpiresAt()));
             X509Certificate made = authority.certify(
                     publicKey,
                     request(decided, Duration.between(issuedAt, expiresAt)),
                     new BigInteger(decided.getSerial(), 16),
-                    issuedAt,
+                    replaced == null
+                            ? issuedAt
+                            : replaced.getNotBefore().toInstant().plus(CertificateRequest.BEGINS_BEFORE),
                     expiresAt);
             X509Certificate root = authority.root().certificate();
             boolean selfSigned = root.getSubjectX500Principal().equals(root.getIssuerX500Principal());

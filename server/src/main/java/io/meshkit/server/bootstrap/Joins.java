@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node does for a join or a renewal before and after the log. Before: checks that the caller has the key, and
@@ -113,7 +114,8 @@ public final class Joins {
                 .clearCertificateRequest()
                 .setAttestation(Attestation.getDefaultInstance())
                 .build();
-        return new Minted(minted, response -> complete((JoinResponse) response, member.isPresent(), ready, asked));
+        return new Minted(
+                minted, response -> complete((JoinResponse) response, member.isPresent(), null, ready, asked));
     }
 
     private Minted renew(RenewCertificateRequest request, Principal principal) {
@@ -135,7 +137,7 @@ public final class Joins {
         }
         // A workload that joined in another region keeps that region's trust domain.
         String joined = SpiffePaths.trustDomain(principal.name());
-        return renew(request, joined, principal.caller().credential().getId(), false, issuer.ready());
+        return renew(request, joined, principal.caller().credential().getId(), null, issuer.ready());
     }
 
     /**
@@ -149,7 +151,7 @@ public final class Joins {
         if (first.isPresent()) {
             members.requireMember(node.value());
         }
-        Minted minted = renew(request, quorumId, shown.getSerialNumber().toString(16), true, members.ready());
+        Minted minted = renew(request, quorumId, shown.getSerialNumber().toString(16), shown, members.ready());
         RenewCertificateRequest.Builder whole = ((RenewCertificateRequest) minted.request())
                 .toBuilder().clearServerCertificate().addAllAddedHosts(addedHosts(request, shown));
         first.ifPresent(whole::setFirstCertificate);
@@ -176,8 +178,13 @@ public final class Joins {
                 : List.of();
     }
 
+    /** @param ofMember the certificate that a member has shown; null for a workload */
     private Minted renew(
-            RenewCertificateRequest request, String trustDomain, String serial, boolean member, Issuer.Ready ready) {
+            RenewCertificateRequest request,
+            String trustDomain,
+            String serial,
+            @Nullable X509Certificate ofMember,
+            Issuer.Ready ready) {
         if (!request.getSerial().isEmpty()
                 || !request.getPublicKeySha256().isEmpty()
                 || request.hasFirstCertificate()
@@ -195,7 +202,8 @@ public final class Joins {
                 .clearCertificateRequest()
                 .clearSignature()
                 .build();
-        return new Minted(minted, response -> complete((JoinResponse) response, member, ready, asked));
+        return new Minted(
+                minted, response -> complete((JoinResponse) response, ofMember != null, ofMember, ready, asked));
     }
 
     private static RegistryException decided() {
@@ -232,7 +240,12 @@ public final class Joins {
     }
 
     /** Signs what was decided. A dry run gets no certificate: nothing is signed that is not in the log. */
-    private JoinResponse complete(JoinResponse response, boolean member, Issuer.Ready ready, SigningRequest asked) {
+    private JoinResponse complete(
+            JoinResponse response,
+            boolean member,
+            @Nullable X509Certificate replaced,
+            Issuer.Ready ready,
+            SigningRequest asked) {
         WorkloadCertificate decided = response.getCertificate();
         if (response.getResult().getDryRun()) {
             return response;
@@ -244,7 +257,7 @@ public final class Joins {
             throw new IllegalStateException("certificate " + decided.getSerial() + " must be signed by the other CA");
         }
         JoinResponse.Builder complete = response.toBuilder()
-                .setCertificateChain(ready.sign(asked.publicKey(), decided))
+                .setCertificateChain(ready.sign(asked.publicKey(), decided, replaced))
                 .setServerTrust(trust.anchorPem())
                 .setRenewAt(renewAt(decided))
                 .addAllEndpoints(endpoints.get())

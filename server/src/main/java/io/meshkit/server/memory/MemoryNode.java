@@ -6,6 +6,7 @@ import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.memory.MemoryReplica;
 import io.meshkit.server.clock.AdjustableClock;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.lifecycle.Closing;
@@ -76,7 +77,7 @@ public final class MemoryNode implements AutoCloseable {
     private static MemoryNode start(
             ServerConfig config, String version, OrderedStore store, AdjustableClock clock, Closing closing)
             throws ConfigException, IOException {
-        NodeContext node = NodeContext.open(new LiveConfig(config), version, clock, closing);
+        NodeContext node = NodeContext.open(new LiveConfig(config), version, CheckedClock.trusting(clock), closing);
         SecretFiles.createDirectories(config.dataDirectory());
         AppliedEntries entries = new AppliedEntries(
                 new EntryMetrics(node.metrics()), node.tracing().applied());

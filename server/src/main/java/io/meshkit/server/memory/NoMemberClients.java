@@ -3,6 +3,7 @@ package io.meshkit.server.memory;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ChangeMembersRequest;
+import io.meshkit.internal.v1.ClockReading;
 import io.meshkit.internal.v1.FinalizeRequest;
 import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.internal.v1.MembersResponse;
@@ -13,6 +14,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.server.bootstrap.AuthorityCalls;
 import io.meshkit.server.leases.LeaseCalls;
 import io.meshkit.server.members.MemberCalls;
+import io.meshkit.server.timekeeping.ClockCalls;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderCalls;
 import io.meshkit.server.wiring.MemberClients;
@@ -38,18 +40,29 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The other members of a node that has none: every call fails as unreachable. */
-final class NoMemberClients implements LeaderCalls, Leadership.MemberCalls, MemberCalls, LeaseCalls, AuthorityCalls {
+final class NoMemberClients
+        implements LeaderCalls, Leadership.MemberCalls, MemberCalls, LeaseCalls, AuthorityCalls, ClockCalls {
     static final MemberClients OTHERS = others(new NoMemberClients());
 
     private NoMemberClients() {}
 
     private static MemberClients others(NoMemberClients nobody) {
-        return new MemberClients(nobody, nobody, nobody, nobody, nobody);
+        return new MemberClients(nobody, nobody, nobody, nobody, nobody, nobody);
     }
 
     private static <T> CompletableFuture<T> notThere(NodeId member) {
         return CompletableFuture.failedFuture(RegistryException.of(
                 ErrorCode.NO_LEADER, member + " cannot be reached: this node is alone", "ask this node"));
+    }
+
+    @Override
+    public CompletableFuture<ClockReading> readClock(NodeId member, long timeoutMs) {
+        return notThere(member);
+    }
+
+    @Override
+    public CompletableFuture<ClockReading> setClock(NodeId member, long timeMs, long timeoutMs) {
+        return notThere(member);
     }
 
     @Override

@@ -44,6 +44,10 @@ final class StateFamilies {
             gauge("meshkit_disk_compaction_bytes", "The part of the reserve that the next compactions need."),
             gauge("meshkit_disk_low", "1 if the disk is low: as the leader, the node refuses mutations that add data."),
             gauge("meshkit_disk_low_members", "Other members whose disk is low (leader only)."),
+            gauge(
+                    "meshkit_clock_offset_seconds",
+                    "How far the system clock is ahead of the time that the node uses; 0 while the node follows it."),
+            gauge("meshkit_log_time_ahead_seconds", "How far log time is ahead of the time that the node uses."),
             counter("meshkit_disk_refused_total", "Mutations refused because a disk is low."),
             gauge("meshkit_leases", "Leases by state (leader only; 0 on other nodes).")
                     .by("state"),

@@ -11,7 +11,7 @@ import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.rows.Tokens;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.RestoreFile;
-import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.Pause;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -59,7 +59,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final SeedAccessRequest seed;
     private final RestoreFile restore;
     private final LongSupplier intervalMs;
-    private final NodeClock clock;
+    private final CheckedClock clock;
     private final String version;
     private final SecureRandom random = new SecureRandom();
     private final Thread thread;
@@ -80,7 +80,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
-            NodeClock clock,
+            CheckedClock clock,
             String version) {
         LeaderUpkeep upkeep =
                 new LeaderUpkeep(replica, clusterId, retention, peers, seed, restore, intervalMs, clock, version);
@@ -96,7 +96,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
-            NodeClock clock,
+            CheckedClock clock,
             String version) {
         this.replica = replica;
         this.clusterId = clusterId;
@@ -194,7 +194,7 @@ public final class LeaderUpkeep implements AutoCloseable {
                     return restored.get();
                 }
             }
-            OptionalLong keepFrom = retention.get().keepFrom(view);
+            OptionalLong keepFrom = retention.get().keepFrom(view, clock.settledMillis());
             if (keepFrom.isPresent()) {
                 return CompactJournalRequest.newBuilder()
                         .setKeepFromRevision(keepFrom.getAsLong())
@@ -202,7 +202,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             }
             return ExpiredApprovals.exist(view, clock.millis() - CLOCK_SLACK_MS)
                     ? ForgetExpiredRequest.getDefaultInstance()
-                    : peers.get().next(view, clock.millis()).orElse(null);
+                    : peers.get().next(view, clock.settledMillis()).orElse(null);
         }
     }
 

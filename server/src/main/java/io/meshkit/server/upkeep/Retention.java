@@ -3,11 +3,13 @@ package io.meshkit.server.upkeep;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KeptRevisions;
+import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.replication.RegionStates;
+import io.meshkit.domain.validation.Times;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.storage.StoreView;
-import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.StateRow;
 import java.util.OptionalLong;
 
 /**
@@ -25,8 +27,12 @@ public record Retention(long revisionsMax, long bytesMax, long ageMaxMs) {
         return new Retention(config.revisionsMax(), config.bytesMax(), config.ageMaxMs());
     }
 
-    /** The oldest revision to keep, if older ones are to be removed. */
-    OptionalLong keepFrom(StoreView view) {
+    /**
+     * The oldest revision to keep, if older ones are to be removed.
+     *
+     * @param settledMs a time that has certainly been reached; ages count up to it if log time is later
+     */
+    OptionalLong keepFrom(StoreView view, long settledMs) {
         KeptRevisions kept = StateMeta.keptRevisions(view);
         long entries = kept.count();
         // An invalidated region's journal is the only list of what the failover has lost.
@@ -39,7 +45,7 @@ public record Retention(long revisionsMax, long bytesMax, long ageMaxMs) {
         long oldest = kept.revisionAt(0);
         long end = kept.revisionAt(Math.min(entries - 1, STEP));
         boolean tooLarge = bytesMax > 0 && StateMeta.journalBytes(view) > bytesMax;
-        return tooLarge ? OptionalLong.of(bySize(view, oldest, end)) : byAge(view, oldest, end);
+        return tooLarge ? OptionalLong.of(bySize(view, oldest, end)) : byAge(view, oldest, end, settledMs);
     }
 
     /** @param end the entries from this revision on are kept in any case */
@@ -54,23 +60,20 @@ public record Retention(long revisionsMax, long bytesMax, long ageMaxMs) {
         return state[1];
     }
 
-    private OptionalLong byAge(StoreView view, long oldest, long end) {
+    private OptionalLong byAge(StoreView view, long oldest, long end, long settledMs) {
         if (ageMaxMs <= 0) {
             return OptionalLong.empty();
         }
-        long bound = StateMeta.lastAppliedTimeMs(view) - ageMaxMs;
+        StateRow state = StateMeta.row(view);
+        long bound = Math.min(state.getTimeMs(), settledMs) - ageMaxMs;
         long[] keep = {oldest};
         Journal.scan(view, oldest, end, entry -> {
-            boolean old = timeMs(entry) < bound;
+            boolean old = Times.unixMs(LogTime.of(state, entry)) < bound;
             if (old) {
                 keep[0] = entry.getRevision() + 1;
             }
             return old;
         });
         return keep[0] == oldest ? OptionalLong.empty() : OptionalLong.of(keep[0]);
-    }
-
-    private static long timeMs(AuditEntry entry) {
-        return entry.getTime().getSeconds() * 1_000 + entry.getTime().getNanos() / 1_000_000;
     }
 }

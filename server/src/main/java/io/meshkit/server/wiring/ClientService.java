@@ -19,7 +19,7 @@ import io.meshkit.server.admission.ListInterceptor;
 import io.meshkit.server.admission.ListLimits;
 import io.meshkit.server.admission.ListQueue;
 import io.meshkit.server.bootstrap.AuthorityVerbs;
-import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.compat.ControlServices;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
@@ -50,6 +50,7 @@ import io.meshkit.server.reload.ReloadVerbs;
 import io.meshkit.server.reload.Reloader;
 import io.meshkit.server.replication.ReplicationVerbs;
 import io.meshkit.server.replication.Replicator;
+import io.meshkit.server.timekeeping.ClockRepair;
 import io.meshkit.server.upkeep.LeaderUpkeep;
 import io.meshkit.server.upkeep.PeerRetention;
 import io.meshkit.server.upkeep.Retention;
@@ -88,7 +89,7 @@ public final class ClientService {
     private final NodeContext node;
     private final ServerConfig config;
     private final LiveConfig live;
-    private final NodeClock clock;
+    private final CheckedClock clock;
     private final ClientState clients;
     private final NodeAnswers answers;
     private final Replica replica;
@@ -184,6 +185,7 @@ public final class ClientService {
                 node.version());
         CapacityMetrics.register(node.metrics(), replica, live);
         reloader.register(node.metrics());
+        clockRepair().register(node.metrics());
         live.part("log", now -> now.log().level(), Logging::level, Logging::level);
         Credentials credentials = Credentials.open(node, clients.access(), tokenUses(), clients.regionAuthorities());
         Authenticator authenticator = new Authenticator(
@@ -255,6 +257,10 @@ public final class ClientService {
                                                 answers.bootstrapping().minters()))))),
                 clients.denials(),
                 clock);
+    }
+
+    private ClockRepair clockRepair() {
+        return new ClockRepair(answers.clocks(), replica, answers.proposals(), answers.barrier());
     }
 
     private ReplicationVerbs replication() {
@@ -345,6 +351,7 @@ public final class ClientService {
                         services.handlers(),
                         new ProbeVerbs(node.probes()).handlers(),
                         new AuthorityVerbs(config, answers.authorities(), answers.proposals(), clock).handlers(),
+                        clockRepair().handlers(),
                         new ReloadVerbs(config.node(), reloader).handlers(),
                         new CapacityVerbs(
                                         replica,

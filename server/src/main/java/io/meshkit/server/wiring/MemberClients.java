@@ -3,6 +3,7 @@ package io.meshkit.server.wiring;
 import io.meshkit.server.bootstrap.AuthorityCalls;
 import io.meshkit.server.leases.LeaseCalls;
 import io.meshkit.server.members.MemberCalls;
+import io.meshkit.server.timekeeping.ClockCalls;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderCalls;
 
@@ -14,10 +15,12 @@ import io.meshkit.server.verbs.leader.LeaderCalls;
  * @param members    for membership
  * @param leases     of the leader
  * @param authorities for CAs and issuing keys
+ * @param clocks     for comparing clocks
  */
 public record MemberClients(
         LeaderCalls leader,
         Leadership.MemberCalls leadership,
         MemberCalls members,
         LeaseCalls leases,
-        AuthorityCalls authorities) {}
+        AuthorityCalls authorities,
+        ClockCalls clocks) {}

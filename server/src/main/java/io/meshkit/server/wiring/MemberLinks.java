@@ -4,6 +4,7 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.internode.GrpcAuthorityCalls;
+import io.meshkit.server.internode.GrpcClockCalls;
 import io.meshkit.server.internode.GrpcLeaseCalls;
 import io.meshkit.server.internode.GrpcPeerRpc;
 import io.meshkit.server.internode.MemberChannels;
@@ -51,7 +52,13 @@ public record MemberLinks(
 
     /** What the node asks of the other members. */
     public MemberClients others() {
-        return new MemberClients(calls, calls, calls, new GrpcLeaseCalls(channels), new GrpcAuthorityCalls(channels));
+        return new MemberClients(
+                calls,
+                calls,
+                calls,
+                new GrpcLeaseCalls(channels),
+                new GrpcAuthorityCalls(channels),
+                new GrpcClockCalls(channels));
     }
 
     /** From now on the replica's state says who the members are and whose certificates hold. */

@@ -16,6 +16,7 @@ import io.meshkit.server.members.MemberDirectory;
 import io.meshkit.server.members.QuorumMembers;
 import io.meshkit.server.members.Upgrades;
 import io.meshkit.server.observe.TlsControl;
+import io.meshkit.server.timekeeping.MemberClocks;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.LeaderEvents;
@@ -28,6 +29,7 @@ import io.meshkit.storage.StoreSnapshot;
 import java.security.SecureRandom;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** What a node answers over its replica, to its clients and to the other members. */
 public record NodeAnswers(
@@ -44,6 +46,7 @@ public record NodeAnswers(
         LeaderProposals proposals,
         Bootstrapping bootstrapping,
         Authorities authorities,
+        MemberClocks clocks,
         SecureRandom random) {
     /** How long a leader tries to hand over its leadership. */
     public static final long HAND_OVER_MS = 8_000;
@@ -129,6 +132,13 @@ public record NodeAnswers(
                 new LeaderProposals(replica, others.leader(), retry, log),
                 bootstrapping,
                 authorities,
+                new MemberClocks(
+                        replica.self(),
+                        node.clock(),
+                        () -> replica.membership().voters().stream()
+                                .map(Member::id)
+                                .collect(Collectors.toSet()),
+                        others.clocks()),
                 random);
     }
 }

@@ -3,7 +3,7 @@ package io.meshkit.server.wiring;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.probes.ProbeScheduler;
 import io.meshkit.server.access.Principals;
-import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
@@ -37,7 +37,7 @@ public record NodeContext(
         ServerConfig config,
         LiveConfig live,
         String version,
-        NodeClock clock,
+        CheckedClock clock,
         Principals principals,
         TlsWatcher certificates,
         MetricRegistry metrics,
@@ -49,7 +49,7 @@ public record NodeContext(
     private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
 
     /** @throws ConfigException if the access file is wrong */
-    public static NodeContext open(LiveConfig live, String version, NodeClock clock, Closing closing)
+    public static NodeContext open(LiveConfig live, String version, CheckedClock clock, Closing closing)
             throws ConfigException {
         ServerConfig config = live.get();
         closing.add("changing settings", live::forgetParts);

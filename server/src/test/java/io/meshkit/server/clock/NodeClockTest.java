@@ -199,8 +199,11 @@ class NodeClockTest {
 
         X509Certificate renewed = Pem.certificate(Files.readString(file));
         assertThat(Duration.between(
-                        first.getNotBefore().toInstant(), renewed.getNotBefore().toInstant()))
-                .isBetween(Duration.ofHours(18), Duration.ofHours(19));
+                        first.getNotAfter().toInstant(), renewed.getNotAfter().toInstant()))
+                .isBetween(Duration.ofHours(18).minusMinutes(1), Duration.ofHours(19));
+        assertThat(renewed.getNotBefore())
+                .as("it stays valid if the clock is set back")
+                .isEqualTo(first.getNotBefore());
     }
 
     private long register(String id) {

@@ -2,6 +2,7 @@ package io.meshkit.server.internode;
 
 import io.grpc.BindableService;
 import io.meshkit.server.access.AdminHorizon;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
@@ -50,7 +51,7 @@ final class NodePorts {
                         new AdminHorizon(System::currentTimeMillis),
                         List::of,
                         Optional::empty,
-                        NodeClock.system()),
+                        CheckedClock.of(NodeClock.system())),
                 new LeaderLog(replica, disk),
                 () -> config.limits().checkpointBytesPerSecond(),
                 services,

@@ -8,6 +8,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.records.ApprovalKind;
 import io.meshkit.domain.rows.Rows;
 import io.meshkit.server.access.RestoreFile;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Peers;
@@ -81,7 +82,7 @@ class LeaderUpkeepTest {
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 5,
-                new SuppliedClock(clockMs::get, System::nanoTime),
+                CheckedClock.trusting(new SuppliedClock(clockMs::get, System::nanoTime)),
                 "1");
     }
 

@@ -7,6 +7,7 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.rows.Tokens;
 import io.meshkit.server.access.RestoreFile;
+import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.SuppliedClock;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
@@ -55,9 +56,20 @@ class RetentionTest {
                 id));
     }
 
+    @Test
+    void age_countsOnlyUpToTheSettledTime() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            long logTimeMs = StateMeta.lastAppliedTimeMs(view);
+            Retention retention = new Retention(0, 0, REVISIONS - 11);
+
+            assertThat(retention.keepFrom(view, logTimeMs - 4)).hasValue(7);
+            assertThat(retention.keepFrom(view, logTimeMs - 10)).isEmpty();
+        }
+    }
+
     private OptionalLong keepFrom(Retention retention) {
         try (StoreSnapshot view = replica.snapshot()) {
-            return retention.keepFrom(view);
+            return retention.keepFrom(view, Long.MAX_VALUE);
         }
     }
 
@@ -143,7 +155,7 @@ class RetentionTest {
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 10,
-                new SuppliedClock(() -> 0, System::nanoTime),
+                CheckedClock.trusting(new SuppliedClock(() -> 0, System::nanoTime)),
                 "1")) {
             assertThat(upkeep).isNotNull();
             assertThat(hasKey()).isFalse();

@@ -8,6 +8,8 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaStatus;
 import io.meshkit.server.access.AdminHorizon;
+import io.meshkit.server.clock.CheckedClock;
+import io.meshkit.server.clock.ClockWarnings;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
@@ -18,11 +20,11 @@ import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.RestoreRow;
 import io.meshkit.v1.StateRow;
-import java.time.InstantSource;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The state of the quorum as this node sees it. Thread: any number. */
 public final class QuorumStatus {
@@ -38,7 +40,7 @@ public final class QuorumStatus {
     private final LeaderHistory leaders = new LeaderHistory();
     private final Supplier<List<CertificateInUse>> certificates;
     private final Supplier<Optional<ChaosStatus>> chaos;
-    private final InstantSource clock;
+    private final CheckedClock clock;
     private final long startedNanos = System.nanoTime();
 
     /**
@@ -58,7 +60,7 @@ public final class QuorumStatus {
             AdminHorizon administrators,
             Supplier<List<CertificateInUse>> certificates,
             Supplier<Optional<ChaosStatus>> chaos,
-            InstantSource clock) {
+            CheckedClock clock) {
         this.replica = replica;
         this.readiness = readiness;
         this.clusterId = clusterId;
@@ -107,7 +109,8 @@ public final class QuorumStatus {
                     .setUptime(Duration.newBuilder()
                             .setSeconds(uptimeNanos / 1_000_000_000)
                             .setNanos((int) (uptimeNanos % 1_000_000_000)))
-                    .setTime(Timestamps.fromMillis(clock.millis()))
+                    .setTime(Timestamps.fromMillis(clock.systemMillis()))
+                    .addAllClockWarnings(clockWarnings(snapshot))
                     .setDiskFreeBytes(disk.freeBytes())
                     .setDiskLow(disk.isLow())
                     .setTrouble(trouble.get().orElse(""))
@@ -120,6 +123,13 @@ public final class QuorumStatus {
                     .addAllLeaders(leaders.all())
                     .build();
         }
+    }
+
+    private List<String> clockWarnings(StoreView view) {
+        return Stream.concat(
+                        ClockWarnings.ofSystemClock(replica.self().value(), clock.offsetMs()).stream(),
+                        ClockWarnings.ofLogTime(StateMeta.lastAppliedTimeMs(view) - clock.millis()).stream())
+                .toList();
     }
 
     private static Optional<String> restoreWarning(StoreView view) {

@@ -1,0 +1,76 @@
+package io.omnirelay.cli.quorum;
+
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.RepairClockRequest;
+import io.meshkit.v1.RepairClockResponse;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Names;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay quorum repair-clock}. */
+@Command(
+        name = "repair-clock",
+        description = {
+            "Makes the quorum use the time of its members' system clocks.",
+            "Moves log time back if it is ahead. This machine's clock must agree with the members' clocks."
+        })
+@SuppressWarnings("NullAway.Init") // Set by picocli.
+@IgnoredOptions("--consistency")
+final class RepairClockCommand implements Callable<Integer> {
+    @ParentCommand
+    QuorumCommand quorum;
+
+    @Option(names = "--dry-run", description = "Shows what would change, and changes nothing.")
+    boolean dryRun;
+
+    @Option(
+            names = "--reason",
+            paramLabel = "TEXT",
+            defaultValue = "",
+            description = "The reason, for the audit history.")
+    String reason;
+
+    @Override
+    public Integer call() {
+        try (Session session = quorum.session()) {
+            RepairClockResponse response = session.call(
+                    QuorumServiceGrpc.getRepairClockMethod(),
+                    RepairClockRequest.newBuilder()
+                            .setOptions(MutationOptions.newBuilder()
+                                    .setDryRun(dryRun)
+                                    .setReason(reason))
+                            .setTime(Timestamps.fromMillis(System.currentTimeMillis()))
+                            .build());
+            switch (quorum.global().format()) {
+                case JSON -> quorum.streams().out().println(Json.of(response));
+                case YAML -> quorum.streams().out().print(Json.yamlOf(response));
+                case TABLE -> lines(response).forEach(quorum.streams().out()::println);
+            }
+        }
+        return 0;
+    }
+
+    private List<String> lines(RepairClockResponse response) {
+        List<String> lines = new ArrayList<>();
+        lines.add("the quorum " + (dryRun ? "would use" : "uses") + " the time "
+                + Instant.ofEpochSecond(response.getTime().getSeconds()));
+        lines.add(
+                response.hasLogTimeMovedBack()
+                        ? "log time " + (dryRun ? "would be" : "was") + " moved back by "
+                                + Names.of(response.getLogTimeMovedBack())
+                        : "log time is not ahead");
+        response.getUnreachableList()
+                .forEach(node -> lines.add(node + " did not answer; it adopts that time when it returns"));
+        return lines;
+    }
+}

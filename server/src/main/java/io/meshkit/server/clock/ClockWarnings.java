@@ -1,0 +1,41 @@
+package io.meshkit.server.clock;
+
+import java.util.Optional;
+
+/** Describes a wrong system clock or log time, and the remedy. */
+public final class ClockWarnings {
+    private ClockWarnings() {}
+
+    /** @param offsetMs as {@link CheckedClock#offsetMs} returns it */
+    public static Optional<String> ofSystemClock(String node, long offsetMs) {
+        if (offsetMs == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "the system clock of " + node + " is " + roughly(Math.abs(offsetMs))
+                        + (offsetMs > 0 ? " ahead of" : " behind")
+                        + " the time that the node uses. Correct that clock. If it is right, run: omnirelay quorum repair-clock");
+    }
+
+    /** @param aheadMs log time minus the node's time */
+    public static Optional<String> ofLogTime(long aheadMs) {
+        if (aheadMs <= CheckedClock.TOLERANCE_MS) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                "log time is " + roughly(aheadMs) + " ahead of the clock, so changes are dated in the future and"
+                        + " credentials expire early. Once the members' clocks are right, run: omnirelay quorum repair-clock");
+    }
+
+    /** Rounded, so that members that are asked one after another give the same text. */
+    private static String roughly(long ms) {
+        long seconds = Math.round(ms / 1000.0);
+        if (seconds >= 2 * 86_400) {
+            return Math.round(seconds / 86_400.0) + " days";
+        }
+        if (seconds >= 2 * 3_600) {
+            return Math.round(seconds / 3_600.0) + " hours";
+        }
+        return seconds >= 120 ? Math.round(seconds / 60.0) + " minutes" : seconds + " seconds";
+    }
+}

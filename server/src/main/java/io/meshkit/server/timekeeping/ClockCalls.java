@@ -1,0 +1,12 @@
+package io.meshkit.server.timekeeping;
+
+import io.meshkit.internal.v1.ClockReading;
+import io.meshkit.raft.NodeId;
+import java.util.concurrent.CompletableFuture;
+
+/** Calls to the clocks of other members. Futures fail only with {@link io.meshkit.api.RegistryException}. */
+public interface ClockCalls {
+    CompletableFuture<ClockReading> readClock(NodeId member, long timeoutMs);
+
+    CompletableFuture<ClockReading> setClock(NodeId member, long timeMs, long timeoutMs);
+}

@@ -1,0 +1,72 @@
+package io.meshkit.server.timekeeping;
+
+import io.meshkit.internal.v1.ClockReading;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.clock.CheckedClock;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.ToLongFunction;
+
+/**
+ * The clocks of the members that have answered, at about the same moment.
+ *
+ * @param others without this node
+ * @param voters all of them, whether or not they have answered
+ */
+record ClockReadings(NodeId self, ClockReading own, Map<NodeId, ClockReading> others, Set<NodeId> voters) {
+
+    /** The time that a majority of the voters uses. */
+    OptionalLong majorityTime() {
+        return shared(ClockReading::getTimeMs);
+    }
+
+    /** The time that the system clocks of a majority of the voters show. */
+    OptionalLong majoritySystemTime() {
+        return shared(ClockReading::getSystemTimeMs);
+    }
+
+    /** Whether no member that has answered contradicts this node's system clock, or a majority confirms it. */
+    boolean supportsOwnSystemTime() {
+        OptionalLong majority = majoritySystemTime();
+        return majority.isPresent()
+                ? CheckedClock.agree(majority.getAsLong(), own.getSystemTimeMs())
+                : others.values().stream()
+                        .allMatch(other -> CheckedClock.agree(other.getSystemTimeMs(), own.getSystemTimeMs()));
+    }
+
+    /** The earliest time that another member uses and that is not before log time. */
+    OptionalLong earliestPlausibleTime(long logTimeMs) {
+        return others.values().stream()
+                .mapToLong(ClockReading::getTimeMs)
+                .filter(timeMs -> timeMs >= logTimeMs - CheckedClock.TOLERANCE_MS)
+                .min();
+    }
+
+    /** Another voter whose system clock shows the time that this node uses. */
+    Optional<NodeId> voterWithCorrectClock() {
+        return others.keySet().stream()
+                .filter(voters::contains)
+                .filter(member -> CheckedClock.agree(
+                        Objects.requireNonNull(others.get(member)).getSystemTimeMs(), own.getTimeMs()))
+                .findFirst();
+    }
+
+    private OptionalLong shared(ToLongFunction<ClockReading> time) {
+        long[] times = voters.stream()
+                .map(voter -> voter.equals(self) ? own : others.get(voter))
+                .filter(Objects::nonNull)
+                .mapToLong(time)
+                .sorted()
+                .toArray();
+        int majority = voters.size() / 2 + 1;
+        for (int first = 0; first + majority <= times.length; first++) {
+            if (CheckedClock.agree(times[first], times[first + majority - 1])) {
+                return OptionalLong.of(times[first + majority / 2]);
+            }
+        }
+        return OptionalLong.empty();
+    }
+}

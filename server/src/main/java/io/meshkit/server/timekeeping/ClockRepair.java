@@ -1,0 +1,108 @@
+package io.meshkit.server.timekeeping;
+
+import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.util.Durations;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.api.RequestIds;
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.clock.CheckedClock;
+import io.meshkit.server.verbs.NodeVerbs;
+import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.leader.LeaderProposals;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RepairClockRequest;
+import io.meshkit.v1.RepairClockResponse;
+import io.meshkit.v1.RewindLogTimeRequest;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** Answers {@code RepairClock} on any node, and reports in the metrics when it is needed. Thread: any number; blocks. */
+public record ClockRepair(MemberClocks clocks, Replica replica, LeaderProposals proposals, Barrier barrier) {
+
+    /** By the full name of the request message. */
+    public Map<String, NodeVerbs.Handler> handlers() {
+        return Map.of(
+                NodeVerbs.name(RepairClockRequest.getDefaultInstance()),
+                (request, principal, deadline) -> repair((RepairClockRequest) request, principal.name(), deadline));
+    }
+
+    public void register(MetricRegistry metrics) {
+        metrics.gauge("meshkit_clock_offset_seconds", () -> () -> clocks.clock().offsetMs() / 1000);
+        metrics.gauge(
+                "meshkit_log_time_ahead_seconds",
+                () -> () -> Math.max(0, logTimeMs() - clocks.clock().millis()) / 1000);
+    }
+
+    private RepairClockResponse repair(RepairClockRequest request, String principal, Deadline deadline) {
+        long arrivedNanos = clocks.clock().nanos();
+        barrier.confirm(deadline);
+        long timeMs = systemTime();
+        long waitedMs = TimeUnit.NANOSECONDS.toMillis(clocks.clock().nanos() - arrivedNanos);
+        if (request.hasTime() && !CheckedClock.agree(Times.unixMs(request.getTime()) + waitedMs, timeMs)) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the members' system clocks show " + Instant.ofEpochMilli(timeMs) + ", but the caller's shows "
+                            + Instant.ofEpochMilli(Times.unixMs(request.getTime())),
+                    "correct the clocks that are wrong, then repeat the command");
+        }
+        long aheadMs = logTimeMs() - timeMs;
+        boolean rewinds = aheadMs > CheckedClock.TOLERANCE_MS;
+        if (rewinds && replica.featureLevel() < FeatureLevel.REWIND) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "moving log time back needs feature level " + FeatureLevel.REWIND,
+                    "upgrade all members, then: omnirelay quorum upgrade finalize --yes");
+        }
+        RepairClockResponse.Builder response = RepairClockResponse.newBuilder().setTime(Times.timestamp(timeMs));
+        if (rewinds) {
+            response.setLogTimeMovedBack(Durations.fromMillis(aheadMs));
+        }
+        if (!request.getOptions().getDryRun()) {
+            // The clocks come first, or the leader's next entry would move log time forward again.
+            clocks.setAll(timeMs).forEach(member -> response.addUnreachable(member.value()));
+            if (rewinds) {
+                rewind(request.getOptions(), principal, deadline);
+            }
+        }
+        return response.build();
+    }
+
+    private long systemTime() {
+        ClockReadings readings = clocks.read();
+        return readings.majoritySystemTime()
+                .orElseThrow(
+                        () -> RegistryException.of(
+                                ErrorCode.PRECONDITION_FAILED,
+                                "no majority of the members reports the same system time",
+                                "correct their clocks, and start or upgrade those that do not answer; omnirelay doctor names them"));
+    }
+
+    private void rewind(MutationOptions asked, String principal, Deadline deadline) {
+        RewindLogTimeRequest request = RewindLogTimeRequest.newBuilder()
+                .setOptions(MutationOptions.newBuilder()
+                        .setRequestId(RequestIds.next("rewind"))
+                        .setReason(asked.getReason())
+                        .setChangeTicket(asked.getChangeTicket()))
+                .setTimeMs(clocks.clock().millis())
+                .build();
+        CommandOutcome outcome = proposals.submit(Commands.ofSystem(request, principal), deadline);
+        if (outcome.hasRejection()) {
+            throw new RegistryException(outcome.getRejection());
+        }
+    }
+
+    private long logTimeMs() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return StateMeta.lastAppliedTimeMs(view);
+        }
+    }
+}

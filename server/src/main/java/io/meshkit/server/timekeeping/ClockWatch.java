@@ -1,0 +1,170 @@
+package io.meshkit.server.timekeeping;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.clock.CheckedClock;
+import io.meshkit.server.clock.ClockWarnings;
+import io.meshkit.server.verbs.Leadership;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.TransferLeadershipRequest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps this node on the time of the majority, and gives up the leadership if its system clock is wrong. Thread: its own. */
+public final class ClockWatch implements AutoCloseable {
+    /** A jump that the system clocks of a majority have shown for so long is taken as a correction. */
+    static final Duration JUMP_WAIT = Duration.ofMinutes(10);
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
+    private static final long TICK_MS = 500;
+    private static final long COMPARE_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Members are set one after another, so for a moment the majority still uses the former time. */
+    private static final Duration AFTER_SET = Duration.ofSeconds(10);
+
+    private static final long TRANSFER_MS = 2_000;
+
+    private final MemberClocks clocks;
+    private final CheckedClock clock;
+    private final Replica replica;
+    private final Leadership leadership;
+    private final Thread thread =
+            Thread.ofPlatform().name("clock-watch").daemon().unstarted(this::run);
+    private volatile boolean closed;
+    /** Whether a majority has agreed with this node's time since it started. */
+    private boolean confirmed;
+
+    private long comparedNanos;
+    private long reportedOffsetMs;
+    private OptionalLong jumpedAtNanos = OptionalLong.empty();
+
+    private ClockWatch(MemberClocks clocks, Replica replica, Leadership leadership) {
+        this.clocks = clocks;
+        this.clock = clocks.clock();
+        this.replica = replica;
+        this.leadership = leadership;
+    }
+
+    /** Compares the clocks once before it returns, so that a node that starts with a wrong clock does not use it. */
+    public static ClockWatch start(MemberClocks clocks, Replica replica, Leadership leadership) {
+        ClockWatch watch = new ClockWatch(clocks, replica, leadership);
+        long logTimeMs = watch.logTimeMs();
+        watch.compare();
+        if (logTimeMs > 0) {
+            watch.clock.distrust(watch.clock.millis() - logTimeMs);
+        }
+        watch.thread.start();
+        return watch;
+    }
+
+    private void run() {
+        while (!closed) {
+            try {
+                Thread.sleep(TICK_MS);
+                clock.follow();
+                if (!confirmed || clock.offsetMs() != 0 || clock.nanos() - comparedNanos >= COMPARE_NANOS) {
+                    compare();
+                }
+                report();
+            } catch (InterruptedException e) {
+                return;
+            } catch (RuntimeException e) {
+                if (!closed) {
+                    LOG.error("failed to compare the clocks of the members", e);
+                }
+            }
+        }
+    }
+
+    private void compare() {
+        comparedNanos = clock.nanos();
+        ClockReadings readings = clocks.read();
+        if (clock.wasSetWithin(AFTER_SET)) {
+            return;
+        }
+        long ownMs = readings.own().getTimeMs();
+        OptionalLong majority = readings.majorityTime();
+        if (majority.isPresent()) {
+            confirmed = true;
+            if (!CheckedClock.agree(majority.getAsLong(), ownMs)) {
+                clocks.set(majority.getAsLong());
+                return;
+            }
+        } else if (!confirmed) {
+            // Without a majority the earlier time is the safer one: it deletes nothing and does not move log time.
+            OptionalLong earliest = readings.earliestPlausibleTime(logTimeMs());
+            if (earliest.isPresent() && earliest.getAsLong() < ownMs - CheckedClock.TOLERANCE_MS) {
+                clocks.set(earliest.getAsLong());
+                return;
+            }
+        }
+        if (CheckedClock.agree(readings.own().getSystemTimeMs(), ownMs)) {
+            jumpedAtNanos = OptionalLong.empty();
+        } else if (readings.supportsOwnSystemTime()) {
+            acceptIfLasting();
+        } else {
+            jumpedAtNanos = OptionalLong.empty();
+            handOver(readings);
+        }
+    }
+
+    private void acceptIfLasting() {
+        if (jumpedAtNanos.isEmpty()) {
+            jumpedAtNanos = OptionalLong.of(clock.nanos());
+        } else if (clock.nanos() - jumpedAtNanos.getAsLong() >= JUMP_WAIT.toNanos()) {
+            jumpedAtNanos = OptionalLong.empty();
+            clocks.setAll(clock.systemMillis());
+        }
+    }
+
+    private void handOver(ClockReadings readings) {
+        Optional<NodeId> next = readings.voterWithCorrectClock();
+        if (next.isEmpty() || !replica.isLeader()) {
+            return;
+        }
+        try {
+            leadership.transferFromHere(
+                    TransferLeadershipRequest.newBuilder()
+                            .setNode(next.get().value())
+                            .build(),
+                    Deadline.inMs(TRANSFER_MS));
+            LOG.warn("transferred the leadership to {}, because this node's system clock is wrong", next.get());
+        } catch (RegistryException e) {
+            LOG.warn(
+                    "this node's system clock is wrong, but {} did not take over the leadership: {}",
+                    next.get(),
+                    e.getMessage());
+        }
+    }
+
+    private void report() {
+        long offsetMs = clock.offsetMs();
+        if (offsetMs == 0) {
+            jumpedAtNanos = OptionalLong.empty();
+        }
+        if (!CheckedClock.agree(offsetMs, reportedOffsetMs)) {
+            reportedOffsetMs = offsetMs;
+            ClockWarnings.ofSystemClock(clocks.self().value(), offsetMs)
+                    .ifPresentOrElse(LOG::warn, () -> LOG.info("this node follows its system clock again"));
+        }
+    }
+
+    private long logTimeMs() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return StateMeta.lastAppliedTimeMs(view);
+        }
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        closed = true;
+        thread.interrupt();
+        thread.join(TRANSFER_MS);
+    }
+}

@@ -1,0 +1,86 @@
+package io.meshkit.server.timekeeping;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.ClockReading;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.clock.CheckedClock;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads and sets the clocks of all members, including this node's. Thread: any number; blocks.
+ *
+ * @param voters the current ones, which may or may not include this node
+ */
+public record MemberClocks(NodeId self, CheckedClock clock, Supplier<Set<NodeId>> voters, ClockCalls calls) {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberClocks.class);
+    private static final long ASK_MS = 2_000;
+    /** Readings that took longer, because this process was paused, no longer describe one moment. */
+    private static final long ROUND_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
+
+    public ClockReading own() {
+        return ClockReading.newBuilder()
+                .setTimeMs(clock.millis())
+                .setSystemTimeMs(clock.systemMillis())
+                .build();
+    }
+
+    /** Sets this node's clock. */
+    public ClockReading set(long timeMs) {
+        long formerMs = clock.millis();
+        clock.set(timeMs);
+        if (!CheckedClock.agree(formerMs, timeMs)) {
+            LOG.warn(
+                    "this node now uses the time {} instead of {}",
+                    Instant.ofEpochMilli(timeMs),
+                    Instant.ofEpochMilli(formerMs));
+        }
+        return own();
+    }
+
+    ClockReadings read() {
+        Set<NodeId> asked = voters.get();
+        long began = clock.nanos();
+        Map<NodeId, ClockReading> others = ask(asked, member -> calls.readClock(member, ASK_MS));
+        ClockReading own = own();
+        return new ClockReadings(self, own, clock.nanos() - began > ROUND_NANOS_MAX ? Map.of() : others, asked);
+    }
+
+    /** Sets the clocks of all voters, and returns those that did not answer. */
+    List<NodeId> setAll(long timeMs) {
+        set(timeMs);
+        Set<NodeId> asked = voters.get();
+        Set<NodeId> answered =
+                ask(asked, member -> calls.setClock(member, timeMs, ASK_MS)).keySet();
+        return asked.stream()
+                .filter(member -> !member.equals(self) && !answered.contains(member))
+                .toList();
+    }
+
+    private Map<NodeId, ClockReading> ask(Set<NodeId> members, Function<NodeId, CompletableFuture<ClockReading>> call) {
+        Map<NodeId, CompletableFuture<ClockReading>> asked = new LinkedHashMap<>();
+        members.stream()
+                .filter(member -> !member.equals(self))
+                .forEach(member -> asked.put(member, call.apply(member)));
+        Map<NodeId, ClockReading> answers = new LinkedHashMap<>();
+        asked.forEach((member, answer) -> {
+            try {
+                answers.put(member, Waits.await(answer, Deadline.inMs(ASK_MS)));
+            } catch (RegistryException e) {
+                LOG.debug("the clock of {} is unknown: {}", member, e.getMessage());
+            }
+        });
+        return answers;
+    }
+}
