@@ -5,7 +5,7 @@ package io.meshkit.raft;
  * then overrides this list.
  *
  * @param id        stable for the life of the member's data directory
- * @param host      where its Raft port listens and is reached; must be among the names of its certificate
+ * @param host      where its Raft port is reached; must be among the names of its certificate
  * @param port      TCP, 1..65535; the Raft port only
  * @param role      whether it votes
  * @param addresses its other ports; carried by the Raft configuration, never used by Raft

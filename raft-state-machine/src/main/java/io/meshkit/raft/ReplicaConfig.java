@@ -25,6 +25,7 @@ import java.util.UUID;
  *                        the leader's process is gone, and answers others that ask
  * @param tls             empty means a plain-text Raft port: only for tests on loopback
  * @param links           this member opens and accepts links (ADR-0035); they need TLS
+ * @param listenHost      the address to which the Raft port is bound; empty means this member's host
  */
 public record ReplicaConfig(
         NodeId self,
@@ -38,7 +39,8 @@ public record ReplicaConfig(
         RaftTimeouts timeouts,
         RaftLimits limits,
         SnapshotPolicy snapshots,
-        boolean links) {
+        boolean links,
+        Optional<String> listenHost) {
 
     public ReplicaConfig {
         members = List.copyOf(members);
@@ -55,6 +57,36 @@ public record ReplicaConfig(
         if (members.stream().noneMatch(member -> member.role() == Member.Role.VOTER)) {
             throw new IllegalArgumentException("no member votes: " + members);
         }
+    }
+
+    /** Listens on this member's host. */
+    public ReplicaConfig(
+            NodeId self,
+            UUID clusterId,
+            List<Member> members,
+            Path directory,
+            boolean formatWhenEmpty,
+            boolean joining,
+            boolean earlyElection,
+            Optional<RaftTls> tls,
+            RaftTimeouts timeouts,
+            RaftLimits limits,
+            SnapshotPolicy snapshots,
+            boolean links) {
+        this(
+                self,
+                clusterId,
+                members,
+                directory,
+                formatWhenEmpty,
+                joining,
+                earlyElection,
+                tls,
+                timeouts,
+                limits,
+                snapshots,
+                links,
+                Optional.empty());
     }
 
     /** With mutual TLS and defaults for everything else; an empty directory means a first start. */
@@ -87,7 +119,8 @@ public record ReplicaConfig(
                 timeouts,
                 limits,
                 snapshots,
-                links);
+                links,
+                listenHost);
     }
 
     public ReplicaConfig withJoining(boolean other) {
@@ -103,7 +136,8 @@ public record ReplicaConfig(
                 timeouts,
                 limits,
                 snapshots,
-                links);
+                links,
+                listenHost);
     }
 
     public ReplicaConfig withEarlyElection(boolean other) {
@@ -119,7 +153,8 @@ public record ReplicaConfig(
                 timeouts,
                 limits,
                 snapshots,
-                links);
+                links,
+                listenHost);
     }
 
     public ReplicaConfig withTimeouts(RaftTimeouts other) {
@@ -135,7 +170,8 @@ public record ReplicaConfig(
                 other,
                 limits,
                 snapshots,
-                links);
+                links,
+                listenHost);
     }
 
     public ReplicaConfig withLimits(RaftLimits other) {
@@ -151,7 +187,8 @@ public record ReplicaConfig(
                 timeouts,
                 other,
                 snapshots,
-                links);
+                links,
+                listenHost);
     }
 
     public ReplicaConfig withSnapshots(SnapshotPolicy other) {
@@ -167,7 +204,8 @@ public record ReplicaConfig(
                 timeouts,
                 limits,
                 other,
-                links);
+                links,
+                listenHost);
     }
 
     public ReplicaConfig withLinks(boolean other) {
@@ -183,7 +221,8 @@ public record ReplicaConfig(
                 timeouts,
                 limits,
                 snapshots,
-                other);
+                other,
+                listenHost);
     }
 
     public Member selfMember() {
@@ -191,6 +230,11 @@ public record ReplicaConfig(
                 .filter(member -> member.id().equals(self))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    /** The host to which the Raft port is bound. */
+    public String bindHost() {
+        return listenHost.orElseGet(() -> selfMember().host());
     }
 
     /** Ratis's log, term and vote. */

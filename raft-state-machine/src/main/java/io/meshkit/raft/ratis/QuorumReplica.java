@@ -71,6 +71,8 @@ public final class QuorumReplica implements RatisReplica {
         this.core = core;
         this.division = core.server().getDivision(RatisSettings.groupId(config));
         this.leadership = new RatisLeadership(division, core.spreader());
+        ChangedAddresses.warn(
+                config.members(), RatisPeers.membership(division.getRaftConf()).members());
         this.admin = new RatisAdmin(core.server(), division, leadership);
         this.proposer = new Proposer(
                 new RatisEntryLog(division, core.proposed(), this::hurry),

@@ -129,7 +129,7 @@ final class RatisSettings {
     private static void grpc(RaftProperties properties, ReplicaConfig config) {
         Member self = config.selfMember();
         RaftConfigKeys.Rpc.setType(properties, new ReplicaRpcType());
-        GrpcConfigKeys.Server.setHost(properties, self.host());
+        GrpcConfigKeys.Server.setHost(properties, config.bindHost());
         GrpcConfigKeys.Server.setPort(properties, self.port());
         GrpcConfigKeys.setMessageSizeMax(
                 properties, SizeInBytes.valueOf(config.limits().logEntryBytesMax() + (4L << 20)));

@@ -154,10 +154,10 @@ record ReplicaCore(
     private static void requireFreePort(ReplicaConfig config) throws StartupException {
         Member self = config.selfMember();
         try (ServerSocket socket = new ServerSocket()) {
-            socket.bind(new InetSocketAddress(self.host(), self.port()));
+            socket.bind(new InetSocketAddress(config.bindHost(), self.port()));
         } catch (IOException | IllegalArgumentException e) {
             throw new StartupException(
-                    "the Raft port " + self.address() + " cannot be bound: " + e.getMessage(),
+                    "the Raft port " + self.port() + " on " + config.bindHost() + " cannot be bound: " + e.getMessage(),
                     "stop what uses it, or configure another",
                     e);
         }

@@ -32,7 +32,8 @@ public final class ReplicaConfigs {
                 config.raft().timeouts(),
                 config.raft().limits(),
                 config.raft().snapshots(),
-                config.raft().links());
+                config.raft().links(),
+                Optional.of(config.listen().host()));
     }
 
     public static StoreOpener opener(ServerConfig.Storage storage) {
