@@ -24,7 +24,10 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
-/** What the apply thread does with one log entry: decode, decide each command, write one batch. Time per entry. */
+/**
+ * What the apply thread does with one log entry: decode, decide each command, write one batch. The time is per entry;
+ * each iteration also prints its {@link ApplyCounters} per put.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -42,6 +45,9 @@ public class ApplyBenchmark {
     private Path directory;
     private OrderedStore opened;
     private long index;
+    private ApplyCounters counters;
+    private Applied applied;
+    private long allocated;
 
     @Setup
     public void open() throws IOException {
@@ -49,6 +55,26 @@ public class ApplyBenchmark {
         opened = store.equals("memory")
                 ? MemoryStore.create(RegistryStateMachine.TABLES)
                 : RocksDbStore.open(directory.resolve("db"), RegistryStateMachine.TABLES);
+        logged = Entries.newestLevel().toByteArray();
+        apply();
+        // Only a put that replaces a record has the previous record in its journal row.
+        logged = entries.everyKey().toByteArray();
+        apply();
+    }
+
+    @Setup(Level.Iteration)
+    public void resetCounters() {
+        counters = new ApplyCounters();
+    }
+
+    @TearDown(Level.Invocation)
+    public void count() {
+        counters.add(commands, allocated, applied.batch());
+    }
+
+    @TearDown(Level.Iteration)
+    public void printCounters() {
+        System.out.println(counters.perCommand());
     }
 
     @TearDown
@@ -65,8 +91,10 @@ public class ApplyBenchmark {
 
     @Benchmark
     public Applied apply() throws InvalidProtocolBufferException {
-        Applied applied = machine.apply(opened, LogEntry.parseFrom(logged), new LogPosition(1, ++index));
+        long before = ApplyCounters.allocatedBytes();
+        applied = machine.apply(opened, LogEntry.parseFrom(logged), new LogPosition(1, ++index));
         opened.write(applied.batch());
+        allocated = ApplyCounters.allocatedBytes() - before;
         return applied;
     }
 }

@@ -2,8 +2,10 @@ package io.meshkit.bench.micro;
 
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.v1.LogEntry;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.UpsertShardRequest;
@@ -33,18 +35,46 @@ final class Entries {
 
     /** Each put changes its shard, under a request id of its own. */
     LogEntry next(int commands) {
-        LogEntry.Builder entry =
-                LogEntry.newBuilder().setFormat(RegistryStateMachine.LOG_FORMAT).setLeaderTimeMs(START_MS + stamp);
+        LogEntry.Builder entry = entry(START_MS + stamp);
         for (int i = 0; i < commands; i++) {
             entry.addCommands(Commands.wrap(put(), "bench"));
         }
         return entry.build();
     }
 
+    /** Creates every shard. */
+    LogEntry everyKey() {
+        LogEntry.Builder entry = entry(START_MS + stamp);
+        for (int key = 0; key < KEYS; key++) {
+            entry.addCommands(Commands.wrap(put(shard(key)), "bench"));
+        }
+        return entry.build();
+    }
+
+    /** Raises the feature level to that of a new quorum. */
+    static LogEntry newestLevel() {
+        RaiseFeatureLevelRequest raise = RaiseFeatureLevelRequest.newBuilder()
+                .setOptions(MutationOptions.newBuilder().setRequestId("level"))
+                .setLevel(FeatureLevel.NEWEST)
+                .setVersion("bench")
+                .build();
+        return entry(START_MS)
+                .addCommands(Commands.ofSystem(raise, "meshkit:upkeep"))
+                .build();
+    }
+
+    private static LogEntry.Builder entry(long timeMs) {
+        return LogEntry.newBuilder().setFormat(RegistryStateMachine.LOG_FORMAT).setLeaderTimeMs(timeMs);
+    }
+
     UpsertShardRequest put() {
+        return put(shard());
+    }
+
+    private UpsertShardRequest put(Shard shard) {
         return UpsertShardRequest.newBuilder()
                 .setOptions(MutationOptions.newBuilder().setRequestId(requestId()))
-                .setShard(shard())
+                .setShard(shard)
                 .build();
     }
 
@@ -54,9 +84,13 @@ final class Entries {
     }
 
     Shard shard() {
+        return shard(random.nextInt(KEYS));
+    }
+
+    private Shard shard(int key) {
         return Shard.newBuilder()
                 .setNamespace("bench")
-                .setShardId(String.format(Locale.ROOT, "s%07d", random.nextInt(KEYS)))
+                .setShardId(String.format(Locale.ROOT, "s%07d", key))
                 .setStrategyId("rendezvous")
                 .setMeta(RecordMeta.newBuilder()
                         .putAnnotations("v0", HexFormat.of().toHexDigits(stamp++) + letters))

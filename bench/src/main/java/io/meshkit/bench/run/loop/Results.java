@@ -6,6 +6,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import io.meshkit.bench.run.quorum.DiskFloor;
+import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.systems.Work;
 import java.time.Instant;
@@ -238,6 +239,9 @@ public final class Results {
             nodes.add(node);
         }
         json.add("nodes", nodes);
+        if (!sample.counts().equals(KernelCounts.NONE)) {
+            json.add("kernelCounts", GSON.toJsonTree(sample.counts()));
+        }
         return json;
     }
 

@@ -116,7 +116,8 @@ public final class Runner {
                 window.spent().nodeNanos(),
                 window.spent().clientNanos(),
                 window.spent().othersNanos(),
-                line.nodes().rssBytes());
+                line.nodes().rssBytes(),
+                window.counts());
     }
 
     private void sayCell(int done, int of, String round, Sample sample) {

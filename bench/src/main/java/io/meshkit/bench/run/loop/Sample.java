@@ -1,5 +1,6 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.bench.run.quorum.KernelCounts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param clientNanos  CPU time of this process within the window
  * @param othersNanos  CPU time of everything else on the machine within the window, ≥ 0: how quiet it was
  * @param nodeRssBytes resident memory at the window's end, per local node
+ * @param counts       of all local nodes together, within the window
  */
 public record Sample(
         String system,
@@ -27,7 +29,8 @@ public record Sample(
         List<Long> nodeCpuNanos,
         long clientNanos,
         long othersNanos,
-        List<Long> nodeRssBytes) {
+        List<Long> nodeRssBytes,
+        KernelCounts counts) {
 
     /** CPU time of all nodes per operation, or null when not all of it is known. */
     public @Nullable Double serverMicrosPerOperation() {

@@ -1,6 +1,7 @@
 package io.meshkit.bench.run.loop;
 
 import io.meshkit.bench.run.quorum.DiskFloor;
+import io.meshkit.bench.run.quorum.KernelCounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -13,6 +14,9 @@ public final class Table {
     private static final String HEADER =
             "system        work              outstanding       ops/s    p50 ms    p95 ms    p99 ms  p99.9 ms  server"
                     + " µs/op  client µs/op  others  retries  errors";
+
+    private static final String COUNTS_HEADER =
+            "system        work              outstanding  read+write calls/op  context switches/op  disk bytes/op";
 
     private Table() {}
 
@@ -48,6 +52,7 @@ public final class Table {
                         each.stream()
                                 .map(ms -> String.format(Locale.ROOT, "%,.0f", ms))
                                 .toList())));
+        lines.addAll(counts(results));
         if (!results.trickles().isEmpty()) {
             lines.add("");
             lines.add(TrickleWindow.line(TrickleWindow.HEADINGS));
@@ -72,6 +77,33 @@ public final class Table {
                     Locale.ROOT, "Disk: fdatasync of 4 KiB p50 %.3f ms, p99 %.3f ms", disk.p50Ms(), disk.p99Ms()));
         }
         return String.join("\n", lines) + "\n";
+    }
+
+    /** The kernel's counts of all local nodes per operation, over all rounds; no lines if there are none. */
+    private static List<String> counts(Results results) {
+        List<String> lines = new ArrayList<>();
+        for (Summary summary : results.summaries()) {
+            List<Sample> rounds = results.rounds(summary.system(), summary.cell());
+            KernelCounts counts = rounds.stream().map(Sample::counts).reduce(KernelCounts.NONE, KernelCounts::plus);
+            double operations = (double) rounds.stream()
+                    .mapToLong(round -> round.tally().operations())
+                    .sum();
+            if (operations > 0 && !counts.equals(KernelCounts.NONE)) {
+                lines.add(String.format(
+                        Locale.ROOT,
+                        "%-13s %-17s %11d %20.2f %20.2f %14.0f",
+                        summary.system(),
+                        summary.cell().work().label(),
+                        summary.cell().outstanding(),
+                        counts.ioCalls() / operations,
+                        counts.contextSwitches() / operations,
+                        counts.diskBytes() / operations));
+            }
+        }
+        if (!lines.isEmpty()) {
+            lines.addAll(0, List.of("", COUNTS_HEADER));
+        }
+        return lines;
     }
 
     private static String micros(@Nullable Double micros) {

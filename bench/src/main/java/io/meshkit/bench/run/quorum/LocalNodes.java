@@ -63,6 +63,11 @@ public record LocalNodes(Path directory, List<Node> nodes, ProcFiles proc) {
         return List.copyOf(bytes);
     }
 
+    /** The kernel's counts so far, of all nodes together. */
+    public KernelCounts counts() {
+        return nodes.stream().map(node -> proc.counts(node.pid)).reduce(KernelCounts.NONE, KernelCounts::plus);
+    }
+
     /** CPU time so far, in the order of the nodes. */
     public List<Long> cpuNanos() {
         return nodes.stream().map(node -> proc.cpuNanos(node.pid)).toList();

@@ -2,6 +2,8 @@ package io.meshkit.bench.run.quorum;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -52,6 +54,32 @@ public final class ProcFiles {
         }
     }
 
+    /** The counts of a process so far; zeros for what the kernel does not report. */
+    KernelCounts counts(long pid) {
+        String process = Long.toString(pid);
+        String io = readOrEmpty(process, "io");
+        long switches = 0;
+        try (DirectoryStream<Path> threads =
+                Files.newDirectoryStream(root.resolve(process).resolve("task"))) {
+            for (Path thread : threads) {
+                String status =
+                        readOrEmpty(process, "task", thread.getFileName().toString(), "status");
+                switches += number(status, "voluntary_ctxt_switches");
+            }
+        } catch (IOException | DirectoryIteratorException e) {
+            return KernelCounts.NONE;
+        }
+        return new KernelCounts(number(io, "syscr") + number(io, "syscw"), switches, number(io, "write_bytes"));
+    }
+
+    private String readOrEmpty(String... path) {
+        try {
+            return read(path);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+
     /** The arguments of a process; empty when it is gone. */
     List<String> commandLine(long pid) {
         try {
@@ -94,10 +122,14 @@ public final class ProcFiles {
     }
 
     static long sizeBytes(String status, String name) {
+        return number(status, name) * 1024;
+    }
+
+    private static long number(String status, String name) {
         for (String line : status.lines().toList()) {
             if (line.startsWith(name + ":")) {
                 String[] parts = line.substring(name.length() + 1).strip().split(" +");
-                return Long.parseLong(parts[0]) * 1024;
+                return Long.parseLong(parts[0]);
             }
         }
         return 0;

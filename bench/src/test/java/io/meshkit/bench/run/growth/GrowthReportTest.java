@@ -7,6 +7,7 @@ import io.meshkit.bench.run.loop.Plan;
 import io.meshkit.bench.run.loop.Sample;
 import io.meshkit.bench.run.loop.Tally;
 import io.meshkit.bench.run.quorum.DiskFloor;
+import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.run.watch.WatchSample;
 import io.meshkit.bench.systems.Work;
@@ -159,7 +160,8 @@ class GrowthReportTest {
                 0,
                 nodes.stream()
                         .map(node -> (rssMib + node.charAt(node.length() - 1) - '0') << 20)
-                        .toList());
+                        .toList(),
+                KernelCounts.NONE);
     }
 
     private static WatchStep watched(int watchers, double p99Ms, long rssMib) {

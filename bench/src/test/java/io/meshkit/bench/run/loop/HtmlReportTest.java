@@ -3,6 +3,7 @@ package io.meshkit.bench.run.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.bench.run.quorum.DiskFloor;
+import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.systems.Work;
 import java.nio.file.Path;
@@ -75,6 +76,7 @@ class HtmlReportTest {
                 List.of(),
                 1,
                 0,
-                List.of());
+                List.of(),
+                KernelCounts.NONE);
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.meshkit.bench.run.quorum.DiskFloor;
+import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.systems.Work;
 import java.nio.file.Path;
@@ -127,7 +128,8 @@ class ResultsTest {
                 List.of(),
                 1,
                 0,
-                List.of()));
+                List.of(),
+                KernelCounts.NONE));
         JsonObject cell = JsonParser.parseString(results.toJson())
                 .getAsJsonObject()
                 .getAsJsonArray("cells")
@@ -152,7 +154,8 @@ class ResultsTest {
                 List.of(),
                 1,
                 0,
-                List.of()));
+                List.of(),
+                KernelCounts.NONE));
         results.add(sample(PUT_64, 1, 100, 2_000_000, Map.of()));
         assertThat(Table.of(results))
                 .contains("NO_LEADER=9")
@@ -185,6 +188,7 @@ class ResultsTest {
                 List.of(perNode, perNode),
                 operations * 250_000L,
                 0,
-                List.of(500L << 20, 600L << 20));
+                List.of(500L << 20, 600L << 20),
+                KernelCounts.NONE);
     }
 }

@@ -1,0 +1,51 @@
+package io.meshkit.bench.micro;
+
+import com.sun.management.ThreadMXBean;
+import io.meshkit.storage.WriteBatch;
+import java.lang.management.ManagementFactory;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Counts the work of applying entries. Unlike times, the counts do not depend on the machine's load. Thread: one. */
+final class ApplyCounters {
+    private static final ThreadMXBean THREADS = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
+
+    private final Map<String, Long> bytesByTable = new TreeMap<>();
+    private long commands;
+    private long allocated;
+    private long keys;
+
+    /** The bytes that this thread has allocated so far. */
+    static long allocatedBytes() {
+        return THREADS.getCurrentThreadAllocatedBytes();
+    }
+
+    void add(int entryCommands, long allocatedBytes, WriteBatch batch) {
+        commands += entryCommands;
+        allocated += allocatedBytes;
+        for (WriteBatch.Write write : batch.writes()) {
+            long bytes = switch (write) {
+                case WriteBatch.Put put -> put.key().length + put.value().length;
+                case WriteBatch.Delete delete -> delete.key().length;
+                case WriteBatch.DeleteRange range -> range.from().length + range.to().length;
+            };
+            keys++;
+            bytesByTable.merge(write.table().name(), bytes, Long::sum);
+        }
+    }
+
+    String perCommand() {
+        long count = Math.max(1, commands);
+        return String.format(
+                Locale.ROOT,
+                "per put: %d bytes allocated, %.2f keys and %d bytes written (%s)",
+                allocated / count,
+                (double) keys / count,
+                bytesByTable.values().stream().mapToLong(Long::longValue).sum() / count,
+                bytesByTable.entrySet().stream()
+                        .map(table -> table.getKey() + " " + table.getValue() / count)
+                        .collect(Collectors.joining(", ")));
+    }
+}
