@@ -41,8 +41,8 @@ import picocli.CommandLine.Option;
             "Measures under a closed loop of asynchronous calls, as a client sees it: TLS, authentication and durable"
                     + " writes as the quorum has them.",
             "Without --systems: a running quorum. With it: each system as three processes of its own on this machine,"
-                    + " in turn within one run; other systems without TLS and authentication, their clients bound to"
-                    + " the leader."
+                    + " in turn within one run; etcd and zookeeper without TLS and authentication. The clients of"
+                    + " other systems are bound to the leader."
         })
 public final class RunCommand implements Callable<Integer> {
     private static final String RESULTS = "bench.json";
@@ -131,8 +131,9 @@ public final class RunCommand implements Callable<Integer> {
             names = "--systems",
             split = ",",
             paramLabel = "SYSTEM",
-            description = "Any of meshkit, etcd, zookeeper. A system that is not installed is skipped, with a hint on"
-                    + " how to install it.")
+            description =
+                    "Any of meshkit, etcd, etcd-tls (etcd with TLS and authentication), zookeeper. A system that is"
+                            + " not installed is skipped, with a hint on how to install it.")
     List<String> systems = List.of();
 
     @Option(

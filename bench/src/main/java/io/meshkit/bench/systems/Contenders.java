@@ -18,12 +18,13 @@ public enum Contenders {
     ETCD("etcd") {
         @Override
         public Contender make(Path directory, int basePort) throws IOException {
-            Path binary = Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                    .map(entry -> Path.of(entry, "etcd"))
-                    .filter(Files::isExecutable)
-                    .findFirst()
-                    .orElseThrow(() -> new NotInstalledException("etcd is not installed", "apt install etcd-server"));
-            return Etcd.make(binary, directory, basePort);
+            return Etcd.make(etcd(), directory, basePort, null);
+        }
+    },
+    ETCD_TLS("etcd-tls") {
+        @Override
+        public Contender make(Path directory, int basePort) throws IOException {
+            return Etcd.make(etcd(), directory, basePort, new EtcdSecurity());
         }
     },
     ZOOKEEPER("zookeeper") {
@@ -67,6 +68,14 @@ public enum Contenders {
         }
         throw new IllegalArgumentException("'" + label + "' is not one of "
                 + Arrays.stream(values()).map(Contenders::label).collect(Collectors.joining(", ")));
+    }
+
+    private static Path etcd() throws NotInstalledException {
+        return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
+                .map(entry -> Path.of(entry, "etcd"))
+                .filter(Files::isExecutable)
+                .findFirst()
+                .orElseThrow(() -> new NotInstalledException("etcd is not installed", "apt install etcd-server"));
     }
 
     /** A system that this machine does not have. */

@@ -1,6 +1,7 @@
 package io.meshkit.bench.systems;
 
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.maintenance.StatusResponse;
 import io.meshkit.process.Commands;
 import io.meshkit.process.NodeProcess;
@@ -17,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** Three etcd processes: durable writes as they come, neither TLS nor authentication. */
+/** Three etcd processes: durable writes, with or without TLS and authentication. */
 final class Etcd extends Contender {
     private static final int NODES = 3;
     private static final int STATUS_WITHIN_S = 5;
@@ -27,27 +29,34 @@ final class Etcd extends Contender {
 
     private final Map<String, String> uris;
     private final String version;
+    private final @Nullable EtcdSecurity security;
+    private boolean authenticates;
 
-    private Etcd(List<SupervisedProcess> nodes, Map<String, String> uris, String version) {
+    private Etcd(
+            List<SupervisedProcess> nodes, Map<String, String> uris, String version, @Nullable EtcdSecurity security) {
         super(nodes);
         this.uris = uris;
         this.version = version;
+        this.security = security;
     }
 
-    /** @param basePort two ports a node are taken from here on */
-    static Etcd make(Path binary, Path directory, int basePort) throws IOException {
+    /**
+     * @param basePort two ports a node are taken from here on
+     * @param security null for neither TLS nor authentication
+     */
+    static Etcd make(Path binary, Path directory, int basePort, @Nullable EtcdSecurity security) throws IOException {
+        String host = (security == null ? "http" : "https") + "://127.0.0.1:";
         Map<String, String> uris = new LinkedHashMap<>();
-        IntStream.range(0, NODES).forEach(i -> uris.put("etcd-" + (i + 1), "http://127.0.0.1:" + (basePort + 2 * i)));
+        IntStream.range(0, NODES).forEach(i -> uris.put("etcd-" + (i + 1), host + (basePort + 2 * i)));
         Map<String, String> peers = new LinkedHashMap<>();
-        IntStream.range(0, NODES)
-                .forEach(i -> peers.put("etcd-" + (i + 1), "http://127.0.0.1:" + (basePort + 2 * i + 1)));
+        IntStream.range(0, NODES).forEach(i -> peers.put("etcd-" + (i + 1), host + (basePort + 2 * i + 1)));
         String cluster = peers.entrySet().stream()
                 .map(peer -> peer.getKey() + "=" + peer.getValue())
                 .collect(Collectors.joining(","));
         List<SupervisedProcess> nodes = new ArrayList<>();
         for (String name : uris.keySet()) {
             Path home = Files.createDirectories(directory.resolve(name));
-            List<String> command = List.of(
+            List<String> command = new ArrayList<>(List.of(
                     binary.toString(),
                     "--name=" + name,
                     "--data-dir=" + home.resolve("data"),
@@ -59,29 +68,53 @@ final class Etcd extends Contender {
                     "--initial-cluster-token=bench",
                     "--quota-backend-bytes=" + QUOTA_BYTES,
                     "--logger=zap",
-                    "--log-level=error");
+                    "--log-level=error"));
+            if (security != null) {
+                command.addAll(security.flags(name, home));
+            }
             nodes.add(SupervisedProcess.of(
                     name, new NodeProcess.Spec(command, home, home.resolve("console.log"), Map.of())));
         }
         String version = Commands.run(binary.toString(), "--version");
-        return new Etcd(nodes, uris, version.lines().findFirst().orElse(""));
+        return new Etcd(nodes, uris, version.lines().findFirst().orElse(""), security);
+    }
+
+    @Override
+    public void start() throws IOException {
+        super.start();
+        if (security != null && !authenticates) {
+            try (Client client = client(nodes())) {
+                EtcdSecurity.enableAuthentication(client);
+            }
+            authenticates = true;
+        }
+    }
+
+    private Client client(List<String> asked) {
+        ClientBuilder client = Client.builder()
+                .endpoints(asked.stream()
+                        .map(node -> String.valueOf(uris.get(node)))
+                        .toArray(String[]::new));
+        return (security == null ? client : security.secure(client)).build();
     }
 
     @Override
     public String description() {
-        return version + "; jetcd; no TLS, no authentication";
+        return version + "; jetcd; "
+                + (security == null
+                        ? "no TLS, no authentication"
+                        : "client and peer TLS, authentication by client certificate");
     }
 
     @Override
     public Driver open(Dataset dataset, String transport, List<String> asked) {
-        return new EtcdDriver(
-                asked.stream().map(node -> String.valueOf(uris.get(node))).toList(), dataset, this::leader);
+        return new EtcdDriver(client(asked), dataset, this::leader);
     }
 
     private String leader() {
         for (Member member : members()) {
             String uri = String.valueOf(uris.get(member.name()));
-            try (Client client = Client.builder().endpoints(uri).build()) {
+            try (Client client = client(List.of(member.name()))) {
                 StatusResponse status =
                         client.getMaintenanceClient().statusMember(uri).get(STATUS_WITHIN_S, TimeUnit.SECONDS);
                 if (status.getLeader() == status.getHeader().getMemberId()) {

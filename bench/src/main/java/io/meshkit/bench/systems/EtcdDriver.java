@@ -17,9 +17,9 @@ import java.util.function.Supplier;
 
 /** etcd through jetcd, as it comes. */
 final class EtcdDriver implements Driver {
-    private static final String PREFIX = "bench/";
+    static final String PREFIX = "bench/";
     /** The end of the range of all keys with the prefix. */
-    private static final ByteSequence PREFIX_END = bytes("bench0");
+    static final ByteSequence PREFIX_END = bytes("bench0");
 
     private static final GetOption LOCAL =
             GetOption.builder().withSerializable(true).build();
@@ -30,12 +30,11 @@ final class EtcdDriver implements Driver {
     private final Supplier<String> leader;
 
     /**
-     * @param endpoints URIs of the nodes that may be asked
-     * @param leader    asked for the leading node's name
+     * @param client closed with this driver
+     * @param leader asked for the leading node's name
      */
-    EtcdDriver(List<String> endpoints, Dataset dataset, Supplier<String> leader) {
-        this.client =
-                Client.builder().endpoints(endpoints.toArray(String[]::new)).build();
+    EtcdDriver(Client client, Dataset dataset, Supplier<String> leader) {
+        this.client = client;
         this.kv = client.getKVClient();
         this.dataset = dataset;
         this.leader = leader;

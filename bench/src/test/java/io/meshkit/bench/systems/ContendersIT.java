@@ -35,7 +35,7 @@ class ContendersIT {
     Path directory;
 
     @ParameterizedTest
-    @EnumSource(names = {"ETCD", "ZOOKEEPER"})
+    @EnumSource(names = {"ETCD", "ETCD_TLS", "ZOOKEEPER"})
     void everyWork_onRealProcesses(Contenders which) throws Exception {
         try (Contender system = make(which)) {
             system.start();

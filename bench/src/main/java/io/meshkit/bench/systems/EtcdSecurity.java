@@ -1,0 +1,91 @@
+package io.meshkit.bench.systems;
+
+import io.etcd.jetcd.Auth;
+import io.etcd.jetcd.ByteSequence;
+import io.etcd.jetcd.Client;
+import io.etcd.jetcd.ClientBuilder;
+import io.etcd.jetcd.auth.Permission;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.Credential;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+
+/**
+ * Secures etcd like the registry: mutual TLS for clients and peers, and a user who is identified by a client
+ * certificate and may use only the benchmark's keys.
+ */
+final class EtcdSecurity {
+    private static final Duration VALIDITY = Duration.ofDays(30);
+    private static final String USER = "bench";
+    private static final int WITHIN_S = 60;
+
+    private final CertificateAuthority authority = CertificateAuthority.create("etcd benchmark", VALIDITY);
+    private final Credential user =
+            authority.issue(new CertificateRequest(USER, List.of(), List.of(), null, false, true, VALIDITY));
+
+    /** Writes a node's certificate files into its directory, and returns the flags that name them. */
+    List<String> flags(String name, Path home) throws IOException {
+        Credential node = authority.issue(CertificateRequest.forNode(name, List.of(), null, VALIDITY));
+        Path ca = Files.writeString(home.resolve("ca.pem"), authority.root().certificatePem());
+        Path certificate = Files.writeString(home.resolve("node.pem"), node.certificatePem());
+        Path key = Files.writeString(home.resolve("node.key"), node.privateKeyPem());
+        return List.of(
+                "--client-cert-auth",
+                "--trusted-ca-file=" + ca,
+                "--cert-file=" + certificate,
+                "--key-file=" + key,
+                "--peer-client-cert-auth",
+                "--peer-trusted-ca-file=" + ca,
+                "--peer-cert-file=" + certificate,
+                "--peer-key-file=" + key);
+    }
+
+    ClientBuilder secure(ClientBuilder client) {
+        try {
+            return client.sslContext(tls ->
+                    tls.trustManager(authority.root().certificate()).keyManager(user.privateKey(), user.certificate()));
+        } catch (SSLException e) {
+            throw new IllegalStateException("cannot set up TLS for etcd's client", e);
+        }
+    }
+
+    /** Creates the users and turns authentication on. Call it once, on a new cluster. */
+    static void enableAuthentication(Client client) throws IOException {
+        Auth auth = client.getAuthClient();
+        // etcd requires the user root. The passwords are never used.
+        for (String each : List.of("root", USER)) {
+            await(auth.roleAdd(bytes(each)));
+            await(auth.userAdd(bytes(each), bytes(UUID.randomUUID().toString())));
+            await(auth.userGrantRole(bytes(each), bytes(each)));
+        }
+        await(auth.roleGrantPermission(
+                bytes(USER), bytes(EtcdDriver.PREFIX), EtcdDriver.PREFIX_END, Permission.Type.READWRITE));
+        await(auth.authEnable());
+    }
+
+    private static void await(Future<?> step) throws IOException {
+        try {
+            step.get(WITHIN_S, TimeUnit.SECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException("cannot enable authentication in etcd: " + e, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted while enabling authentication in etcd", e);
+        }
+    }
+
+    private static ByteSequence bytes(String text) {
+        return ByteSequence.from(text, StandardCharsets.UTF_8);
+    }
+}
