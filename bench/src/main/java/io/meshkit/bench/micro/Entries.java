@@ -3,6 +3,7 @@ package io.meshkit.bench.micro;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.v1.Command;
 import io.meshkit.v1.LogEntry;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
@@ -37,7 +38,7 @@ final class Entries {
     LogEntry next(int commands) {
         LogEntry.Builder entry = entry(START_MS + stamp);
         for (int i = 0; i < commands; i++) {
-            entry.addCommands(Commands.wrap(put(), "bench"));
+            entry.addCommands(command(put()));
         }
         return entry.build();
     }
@@ -46,7 +47,7 @@ final class Entries {
     LogEntry everyKey() {
         LogEntry.Builder entry = entry(START_MS + stamp);
         for (int key = 0; key < KEYS; key++) {
-            entry.addCommands(Commands.wrap(put(shard(key)), "bench"));
+            entry.addCommands(command(put(shard(key))));
         }
         return entry.build();
     }
@@ -61,6 +62,11 @@ final class Entries {
         return entry(START_MS)
                 .addCommands(Commands.ofSystem(raise, "meshkit:upkeep"))
                 .build();
+    }
+
+    /** With its payload hash, which the receiving node adds before it proposes a command. */
+    private static Command command(UpsertShardRequest put) {
+        return Commands.hashed(Commands.wrap(put, "bench"));
     }
 
     private static LogEntry.Builder entry(long timeMs) {
