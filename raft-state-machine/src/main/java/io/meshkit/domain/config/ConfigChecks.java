@@ -21,7 +21,10 @@ final class ConfigChecks {
         if (!check.isClean()) {
             return;
         }
-        size(field, jsonBytes(document), "bytes or more as compact JSON", check);
+        // No value takes more than twice as many bytes in JSON, so a small document needs no count.
+        if (2L * document.getSerializedSize() > DomainLimits.CONFIG_BYTES_MAX) {
+            size(field, jsonBytes(document), "bytes or more as compact JSON", check);
+        }
         if (document.getSerializedSize() > DomainLimits.CONFIG_ENCODED_BYTES_MAX) {
             check.fail(
                     ErrorCode.LIMIT_EXCEEDED,
@@ -103,12 +106,15 @@ final class ConfigChecks {
                     value.getListValue().getValuesList().forEach(element -> value(field, element, depth + 1, check));
                 }
             }
-            case NUMBER_VALUE ->
-                check.that(
-                        Double.isFinite(value.getNumberValue()),
-                        field,
-                        field + " holds the number " + value.getNumberValue(),
-                        "JSON has finite numbers only");
+            case NUMBER_VALUE -> {
+                if (!Double.isFinite(value.getNumberValue())) {
+                    check.that(
+                            false,
+                            field,
+                            field + " holds the number " + value.getNumberValue(),
+                            "JSON has finite numbers only");
+                }
+            }
             case KIND_NOT_SET -> check.that(false, field, field + " holds a value that is nothing", "use null");
             case NULL_VALUE, STRING_VALUE, BOOL_VALUE -> {}
         }

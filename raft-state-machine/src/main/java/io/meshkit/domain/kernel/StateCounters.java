@@ -65,7 +65,8 @@ final class StateCounters {
     /** Immutable. */
     List<LogTimeRewind> rewinds;
 
-    private final TreeMap<String, Long> counts;
+    /** Shared with copies, because few commands change it: it is replaced, never changed in place. */
+    private TreeMap<String, Long> counts;
 
     private StateCounters(StateRow row) {
         revision = row.getRevision();
@@ -121,7 +122,7 @@ final class StateCounters {
         lastModRevision = other.lastModRevision;
         journalGaps = other.journalGaps;
         rewinds = other.rewinds;
-        counts = new TreeMap<>(other.counts);
+        counts = other.counts;
     }
 
     static StateCounters read(StoreView view) {
@@ -184,11 +185,13 @@ final class StateCounters {
     }
 
     void add(String name, int records) {
+        counts = new TreeMap<>(counts);
         counts.put(name, count(name) + records);
     }
 
     /** No records of that name are left. */
     void forget(String name) {
+        counts = new TreeMap<>(counts);
         counts.remove(name);
     }
 

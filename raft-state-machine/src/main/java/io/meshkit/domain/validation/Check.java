@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -72,6 +73,11 @@ public final class Check {
         return holds ? this : fail(ErrorCode.INVALID_REQUEST, field, message, hint);
     }
 
+    /** For checks that most commands pass through: the message is built only if the condition does not hold. */
+    public Check that(boolean holds, String field, Supplier<String> message, String hint) {
+        return holds ? this : fail(ErrorCode.INVALID_REQUEST, field, message.get(), hint);
+    }
+
     /** Fails with LIMIT_EXCEEDED if the value is greater. */
     public Check atMost(long max, long value, String field, String unit) {
         return value <= max
@@ -100,7 +106,7 @@ public final class Check {
 
     /** A required text. */
     public Check required(String field, String value, String hint) {
-        return that(!value.isBlank(), field, field + " is missing", hint);
+        return that(!value.isBlank(), field, () -> field + " is missing", hint);
     }
 
     /** A short text: role, region, a version. */
@@ -109,7 +115,7 @@ public final class Check {
     }
 
     public Check text(String field, String value, int bytesMax) {
-        that(!hasControl(value), field, field + " holds a control character", "use printable text");
+        that(!hasControl(value), field, () -> field + " holds a control character", "use printable text");
         return bytesAtMost(bytesMax, value, field, "bytes");
     }
 
@@ -158,9 +164,11 @@ public final class Check {
 
     /** A finite number within [min, max]. */
     public Check number(String field, double value, double min, double max) {
-        boolean holds = Double.isFinite(value) && value >= min && value <= max;
+        if (Double.isFinite(value) && value >= min && value <= max) {
+            return this;
+        }
         String range = max == Double.MAX_VALUE ? "≥ " + min : min + "–" + max;
-        return that(holds, field, field + " is " + value, "a finite number, " + range);
+        return fail(ErrorCode.INVALID_REQUEST, field, field + " is " + value, "a finite number, " + range);
     }
 
     public Check duration(String field, Duration value) {
@@ -189,12 +197,16 @@ public final class Check {
 
     /** An enum value that this version knows, other than the unspecified one. */
     public Check known(String field, ProtocolMessageEnum value) {
-        return that(isKnown(value) && value.getNumber() != 0, field, field + " is missing or unknown", "name a value");
+        return that(
+                isKnown(value) && value.getNumber() != 0,
+                field,
+                () -> field + " is missing or unknown",
+                "name a value");
     }
 
     /** An enum value that this version knows, or the unspecified one. */
     public Check knownOrUnset(String field, ProtocolMessageEnum value) {
-        return that(isKnown(value), field, field + " is unknown", "name a known value or leave it out");
+        return that(isKnown(value), field, () -> field + " is unknown", "name a known value or leave it out");
     }
 
     /** The parts of a request's record header that are used. */
@@ -242,19 +254,19 @@ public final class Check {
         that(
                 options.getRequestId().isEmpty() || isRequestId(options.getRequestId()),
                 "options.requestId",
-                "not a request id: " + shown(options.getRequestId()),
+                () -> "not a request id: " + shown(options.getRequestId()),
                 "1–128 of A–Z a–z 0–9 . _ : -");
         bytesAtMost(DomainLimits.REASON_BYTES_MAX, options.getReason(), "options.reason", "bytes");
         text("options.changeTicket", options.getChangeTicket(), DomainLimits.CHANGE_TICKET_BYTES_MAX);
         that(
                 isCondition(options.getIfMatch()),
                 "options.ifMatch",
-                "not an etag: " + shown(options.getIfMatch()),
+                () -> "not an etag: " + shown(options.getIfMatch()),
                 "the record's etag with its quotes, for example \"42\", or *");
         that(
                 isCondition(options.getIfNoneMatch()),
                 "options.ifNoneMatch",
-                "not an etag: " + shown(options.getIfNoneMatch()),
+                () -> "not an etag: " + shown(options.getIfNoneMatch()),
                 "* to create only, or an etag with its quotes");
         fence(options);
         optionalId("options.approvalId", options.getApprovalId());
@@ -266,7 +278,7 @@ public final class Check {
         return that(
                 options.getExpectedVersion() >= 0,
                 "options.expectedVersion",
-                "expected version is " + options.getExpectedVersion(),
+                () -> "expected version is " + options.getExpectedVersion(),
                 "a version ≥ 1, or 0 for none");
     }
 
@@ -277,7 +289,7 @@ public final class Check {
         that(
                 shard.isEmpty() || (slash > 0 && isId(shard.substring(0, slash)) && isId(shard.substring(slash + 1))),
                 "options.fencingShard",
-                "not a shard: " + shown(shard),
+                () -> "not a shard: " + shown(shard),
                 "namespace/shardId");
         that(
                 shard.isEmpty() || options.getFencingScope().isEmpty(),
@@ -288,7 +300,7 @@ public final class Check {
                 options.getFencingToken() >= 0
                         && (options.getFencingScope().isEmpty() && shard.isEmpty()) == (options.getFencingToken() == 0),
                 "options.fencingToken",
-                "fencing token " + options.getFencingToken() + " with "
+                () -> "fencing token " + options.getFencingToken() + " with "
                         + (shard.isEmpty() ? "scope " + shown(options.getFencingScope()) : "shard " + shown(shard)),
                 "give both the scope and the token, ≥ 1, that its campaign answered, or the shard and the epoch under"
                         + " which it is held, or neither");
@@ -308,7 +320,7 @@ public final class Check {
     }
 
     public Check epoch(String field, long expected) {
-        return that(expected >= 0, field, field + " is " + expected, "an epoch ≥ 1, or 0 for none");
+        return that(expected >= 0, field, () -> field + " is " + expected, "an epoch ≥ 1, or 0 for none");
     }
 
     /** A lease's time to live, truncated to whole milliseconds. */
