@@ -4,6 +4,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedParts;
+import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.v1.RecordChange;
 import java.io.IOException;
 import java.util.Arrays;
@@ -59,10 +60,16 @@ record EncodedChange(RecordChange change, byte[] head, int field, byte @Nullable
                 + side(RecordChange.AFTER_FIELD_NUMBER, after);
     }
 
-    void writeTo(CodedOutputStream out) throws IOException {
+    /** @param repeats receives the ranges in which the new row repeats the previous one; null to find none */
+    void writeTo(CodedOutputStream out, @Nullable List<JournalRows.Repeat> repeats) throws IOException {
         out.writeRawBytes(head);
         write(out, RecordChange.BEFORE_FIELD_NUMBER, before);
+        int beforeEnd = out.getTotalBytesWritten();
         write(out, RecordChange.AFTER_FIELD_NUMBER, after);
+        if (repeats != null && before != null && after != null) {
+            JournalRows.findRepeats(
+                    before, beforeEnd - before.length, after, out.getTotalBytesWritten() - after.length, repeats);
+        }
     }
 
     private int side(int side, byte @Nullable [] record) {

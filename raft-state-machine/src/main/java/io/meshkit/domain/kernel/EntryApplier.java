@@ -43,6 +43,7 @@ public final class EntryApplier {
     private final long index;
     private final List<AuditEntry> entries = new ArrayList<>();
     private final List<Integer> entryBytes = new ArrayList<>();
+    private final Journal journal = new Journal();
     private int commands;
     private boolean replaced;
 
@@ -415,7 +416,7 @@ public final class EntryApplier {
             tail.setOrigin(origin);
         }
         long journalBytes = counters.journalBytes;
-        entries.add(Journal.append(overlay, counters, head, context.encodedChanges(), tail.build()));
+        entries.add(journal.append(overlay, counters, head, context.encodedChanges(), tail.build()));
         entryBytes.add(Math.toIntExact(counters.journalBytes - journalBytes));
     }
 

@@ -45,6 +45,8 @@ public final class FeatureLevel {
     public static final int AUTHORITIES = 3;
     /** Log time can be moved back. */
     public static final int REWIND = 3;
+    /** A journal row does not repeat the part of a record that a change left as it was. */
+    public static final int PACKED_JOURNAL = 3;
 
     /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
     public static final int NEWEST = 3;

@@ -5,6 +5,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedParts;
+import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -13,6 +14,7 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
 import java.io.IOException;
 import java.security.MessageDigest;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,13 +23,17 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A row consists of the entry's deterministic bytes followed by its last field, {@code hash}. So the row parses as
  * the complete entry, and the hashed bytes are a prefix of the stored ones. The same row serves as audit trail and
- * change feed (ADR-0003).
+ * change feed (ADR-0003). It may be stored packed ({@link JournalRows}); hashes and sizes are those of the whole row.
  */
 public final class Journal {
     private static final int HASH_TAG = AuditEntry.HASH_FIELD_NUMBER << 3 | 2;
     private static final int HASH_FIELD_BYTES = 2 + StateRows.HASH_BYTES;
 
-    private Journal() {}
+    /** Holds the whole row while it is hashed and packed. The commands of a log entry share it. */
+    private byte[] buffer = Bytes.NONE;
+
+    /** A writer for one log entry. Thread: one. */
+    Journal() {}
 
     /**
      * Writes the entry with its hash and its indexes under its revision, and advances the hash chain.
@@ -36,10 +42,13 @@ public final class Journal {
      * @param changes in order
      * @param tail    the fields after the changes, except the hash
      */
-    static AuditEntry append(
+    AuditEntry append(
             Overlay overlay, StateCounters counters, AuditEntry head, List<EncodedChange> changes, AuditEntry tail) {
-        byte[] row = row(Bytes.of(head), changes, Bytes.of(tail));
-        int contentBytes = row.length - HASH_FIELD_BYTES;
+        List<JournalRows.Repeat> repeats = new ArrayList<>();
+        boolean packs = counters.featureLevel >= FeatureLevel.PACKED_JOURNAL;
+        int contentBytes = encode(Bytes.of(head), changes, Bytes.of(tail), packs ? repeats : null);
+        int wholeBytes = contentBytes + HASH_FIELD_BYTES;
+        byte[] row = buffer;
         byte[] hash = hash(counters.chainHashBytes(), row, contentBytes);
         row[contentBytes] = (byte) HASH_TAG;
         row[contentBytes + 1] = (byte) hash.length;
@@ -51,7 +60,7 @@ public final class Journal {
                 .setHash(UnsafeByteOperations.unsafeWrap(hash))
                 .build();
 
-        put(overlay, counters, entry, row);
+        put(overlay, counters, entry, JournalRows.pack(row, wholeBytes, repeats), wholeBytes);
         return entry;
     }
 
@@ -64,41 +73,45 @@ public final class Journal {
                 ByteString.copyFrom(Bytes.of(entry.toBuilder().clearHash().build()));
         ByteString hash =
                 AuditEntry.newBuilder().setHash(entry.getHash()).build().toByteString();
-        put(overlay, counters, entry, content.concat(hash).toByteArray());
+        byte[] row = content.concat(hash).toByteArray();
+        put(overlay, counters, entry, row, row.length);
     }
 
-    private static void put(Overlay overlay, StateCounters counters, AuditEntry entry, byte[] row) {
+    private static void put(Overlay overlay, StateCounters counters, AuditEntry entry, byte[] row, int wholeBytes) {
         overlay.put(Tables.JOURNAL, RowKeys.journal(entry.getRevision()), row);
         RowKeys.auditIndex(entry).forEach(key -> overlay.put(Tables.INDEX, key, Bytes.NONE));
-        counters.journalBytes += row.length;
+        counters.journalBytes += wholeBytes;
     }
 
-    /** The entry's deterministic bytes, and room for its hash. */
-    private static byte[] row(byte[] head, List<EncodedChange> changes, byte[] tail) {
+    /** Writes the entry's deterministic bytes to the buffer, with room for its hash, and returns their number. */
+    private int encode(
+            byte[] head, List<EncodedChange> changes, byte[] tail, @Nullable List<JournalRows.Repeat> repeats) {
         int bytes = head.length + tail.length + HASH_FIELD_BYTES;
         for (EncodedChange change : changes) {
             bytes += EncodedParts.size(AuditEntry.CHANGES_FIELD_NUMBER, change.size());
         }
-        byte[] row = new byte[bytes];
-        CodedOutputStream out = CodedOutputStream.newInstance(row, 0, bytes - HASH_FIELD_BYTES);
+        if (buffer.length < bytes) {
+            buffer = new byte[bytes];
+        }
+        CodedOutputStream out = CodedOutputStream.newInstance(buffer, 0, bytes - HASH_FIELD_BYTES);
         try {
             out.writeRawBytes(head);
             for (EncodedChange change : changes) {
                 EncodedParts.begin(out, AuditEntry.CHANGES_FIELD_NUMBER, change.size());
-                change.writeTo(out);
+                change.writeTo(out, repeats);
             }
             out.writeRawBytes(tail);
         } catch (IOException e) {
             throw new IllegalStateException("writing to an array of the right size", e);
         }
         out.checkNoSpaceLeft();
-        return row;
+        return bytes - HASH_FIELD_BYTES;
     }
 
     /** The entry of the revision, or null if it does not exist or is no longer kept. */
     public static @Nullable AuditEntry get(StoreView view, long revision) {
         byte[] row = view.get(Tables.JOURNAL, RowKeys.journal(revision));
-        return row == null ? null : Bytes.parse(AuditEntry.parser(), row);
+        return row == null ? null : JournalRows.parse(row);
     }
 
     /** Receives the entries of a scan. */
@@ -111,7 +124,7 @@ public final class Journal {
     public static void scan(StoreView view, long from, long to, Reader reader) {
         try (Cursor cursor = view.scan(Tables.JOURNAL, RowKeys.journal(from), RowKeys.journal(to))) {
             while (cursor.next()) {
-                if (!reader.read(Bytes.parse(AuditEntry.parser(), cursor.value()))) {
+                if (!reader.read(JournalRows.parse(cursor.value()))) {
                     return;
                 }
             }

@@ -3,6 +3,7 @@ package io.meshkit.domain.kernel;
 import io.meshkit.domain.records.ConfigHistory;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -38,7 +39,7 @@ final class JournalCompaction {
         List<AuditEntry> removed = new ArrayList<>();
         try (Cursor cursor = overlay.scan(Tables.JOURNAL, RowKeys.journal(oldest), RowKeys.journal(end))) {
             while (rows < ROWS_MAX && bytes < BYTES_MAX && cursor.next()) {
-                byte[] row = cursor.value();
+                byte[] row = JournalRows.whole(cursor.value());
                 rows++;
                 bytes += row.length;
                 removed.add(Bytes.parse(AuditEntry.parser(), row));

@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
@@ -164,7 +165,7 @@ public final class AuditQueries {
 
     private static AuditEntry read(StoreView view, Table table, byte[] key, byte[] value) {
         if (table.equals(Tables.JOURNAL)) {
-            return Bytes.parse(AuditEntry.parser(), value);
+            return JournalRows.parse(value);
         }
         long revision = RowKeys.revisionOf(key);
         AuditEntry entry = Journal.get(view, revision);

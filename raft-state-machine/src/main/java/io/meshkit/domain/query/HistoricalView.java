@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -73,7 +74,7 @@ public final class HistoricalView {
         long bytes = 0;
         try (Cursor cursor = view.scanDescending(Tables.JOURNAL, RowKeys.journal(revision + 1), null)) {
             while (cursor.next()) {
-                byte[] row = cursor.value();
+                byte[] row = JournalRows.whole(cursor.value());
                 bytes += row.length;
                 if (bytes > bytesMax) {
                     return new Seen.Gone(gone(state, revision));

@@ -6,6 +6,7 @@ import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
@@ -64,7 +65,7 @@ public final class ShardDiffs {
             return Gets.refused(check);
         }
         Pages.Page<DiffShardsResponse> page =
-                pages.read(view, (key, value) -> ofRevision(view, filter, Bytes.parse(AuditEntry.parser(), value)));
+                pages.read(view, (key, value) -> ofRevision(view, filter, JournalRows.parse(value)));
         DiffShardsResponse.Builder response = DiffShardsResponse.newBuilder().setNextCursor(page.nextCursor());
         page.items().forEach(item -> response.addAllDiffs(item.getDiffsList()));
         return new QueryResult.Answered(response.setLastPosition(

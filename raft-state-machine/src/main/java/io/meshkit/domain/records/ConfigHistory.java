@@ -3,6 +3,7 @@ package io.meshkit.domain.records;
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -84,7 +85,7 @@ public final class ConfigHistory {
         if (row == null) {
             return;
         }
-        AuditEntry entry = Bytes.parse(AuditEntry.parser(), row);
+        AuditEntry entry = JournalRows.parse(row);
         for (RecordChange change : entry.getChangesList()) {
             if (!change.getKind().equals(CONFIG.name()) || !change.getName().equals(name)) {
                 continue;

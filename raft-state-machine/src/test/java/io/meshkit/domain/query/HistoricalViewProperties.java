@@ -32,9 +32,13 @@ class HistoricalViewProperties {
     }
 
     @Property(tries = 100, edgeCases = EdgeCasesMode.NONE, seed = "1")
-    void everyEarlierRevision_isShownAsItWas(@ForAll("mutations") List<Message> mutations) {
+    void everyEarlierRevision_isShownAsItWas(
+            @ForAll("mutations") List<Message> mutations, @ForAll boolean newestLevel) {
         TreeMap<Long, StoreSnapshot> seen = new TreeMap<>();
         try (Registry registry = new Registry()) {
+            if (newestLevel) {
+                registry.atNewestLevel();
+            }
             seen.put(0L, registry.store.snapshot());
             for (Message mutation : mutations) {
                 registry.nowMs += 1_000;

@@ -1,0 +1,143 @@
+package io.meshkit.domain.rows;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import io.meshkit.storage.StorageException;
+import io.meshkit.v1.AuditEntry;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+
+/**
+ * The two forms of a journal row (ADR-0003). A whole row is an encoded {@link AuditEntry}. A packed row leaves out
+ * ranges that repeat earlier bytes of the same row, and unpacks to exactly the whole row.
+ *
+ * <p>A packed row is a zero byte, with which no encoded message begins, the size of the whole row, the number of
+ * repeats, the three numbers of each {@link Repeat}, and then the bytes that no repeat covers. Numbers are varints.
+ *
+ * <p>Members must write equal rows, so neither the format nor the search for repeats may change within a feature level.
+ */
+public final class JournalRows {
+    private static final byte PACKED = 0;
+    /** A shorter repeat would save little more than its three numbers take. */
+    private static final int REPEAT_BYTES_MIN = 32;
+
+    private JournalRows() {}
+
+    /** The bytes at offset {@code at} of a whole row equal those at the lower offset {@code from}. */
+    public record Repeat(int at, int from, int bytes) {}
+
+    /** The entry in a row of either form. */
+    public static AuditEntry parse(byte[] row) {
+        return Bytes.parse(AuditEntry.parser(), whole(row));
+    }
+
+    /**
+     * The whole form of a row of either form.
+     *
+     * @throws StorageException if a packed row is damaged
+     */
+    public static byte[] whole(byte[] row) {
+        if (row.length == 0 || row[0] != PACKED) {
+            return row;
+        }
+        try {
+            CodedInputStream in = CodedInputStream.newInstance(row);
+            in.skipRawBytes(1);
+            byte[] whole = new byte[in.readUInt32()];
+            Repeat[] repeats = new Repeat[in.readUInt32()];
+            for (int i = 0; i < repeats.length; i++) {
+                repeats[i] = new Repeat(in.readUInt32(), in.readUInt32(), in.readUInt32());
+            }
+            int read = in.getTotalBytesRead();
+            int written = 0;
+            for (Repeat repeat : repeats) {
+                System.arraycopy(row, read, whole, written, repeat.at - written);
+                read += repeat.at - written;
+                System.arraycopy(whole, repeat.from, whole, repeat.at, repeat.bytes);
+                written = repeat.at + repeat.bytes;
+            }
+            if (row.length - read != whole.length - written) {
+                throw new StorageException("a packed journal row of the wrong size");
+            }
+            System.arraycopy(row, read, whole, written, row.length - read);
+            return whole;
+        } catch (IOException | IndexOutOfBoundsException | NegativeArraySizeException e) {
+            throw new StorageException("an unreadable journal row", e);
+        }
+    }
+
+    /**
+     * Adds the ranges of a record's new row that repeat its previous row, in order. The rows are compared aligned at
+     * their beginnings and at their ends, which finds an unchanged part unless sizes changed on both sides of it.
+     *
+     * @param beforeAt the offset of {@code before} in the whole journal row
+     * @param afterAt  the offset of {@code after}, which comes later
+     */
+    public static void findRepeats(byte[] before, int beforeAt, byte[] after, int afterAt, List<Repeat> repeats) {
+        int at = 0;
+        while (at + REPEAT_BYTES_MIN <= after.length) {
+            int from = at;
+            int bytes = equalBytes(before, from, after, at);
+            if (bytes < REPEAT_BYTES_MIN) {
+                from = at + before.length - after.length;
+                bytes = equalBytes(before, from, after, at);
+            }
+            if (bytes < REPEAT_BYTES_MIN) {
+                at++;
+            } else {
+                repeats.add(new Repeat(afterAt + at, beforeAt + from, bytes));
+                at += bytes;
+            }
+        }
+    }
+
+    private static int equalBytes(byte[] before, int from, byte[] after, int at) {
+        if (from < 0 || from >= before.length || before[from] != after[at]) {
+            return 0;
+        }
+        int differsAt = Arrays.mismatch(before, from, before.length, after, at, after.length);
+        return differsAt < 0 ? after.length - at : differsAt;
+    }
+
+    /**
+     * The row to store: packed, or a copy of the whole row if there are no repeats.
+     *
+     * @param whole begins with the whole row, which has {@code wholeBytes} bytes
+     */
+    public static byte[] pack(byte[] whole, int wholeBytes, List<Repeat> repeats) {
+        if (repeats.isEmpty()) {
+            return Arrays.copyOf(whole, wholeBytes);
+        }
+        int bytes = 1 + size(wholeBytes) + size(repeats.size()) + wholeBytes;
+        for (Repeat repeat : repeats) {
+            bytes += size(repeat.at) + size(repeat.from) + size(repeat.bytes) - repeat.bytes;
+        }
+        byte[] row = new byte[bytes];
+        CodedOutputStream out = CodedOutputStream.newInstance(row);
+        try {
+            out.writeRawByte(PACKED);
+            out.writeUInt32NoTag(wholeBytes);
+            out.writeUInt32NoTag(repeats.size());
+            for (Repeat repeat : repeats) {
+                out.writeUInt32NoTag(repeat.at);
+                out.writeUInt32NoTag(repeat.from);
+                out.writeUInt32NoTag(repeat.bytes);
+            }
+            int read = 0;
+            for (Repeat repeat : repeats) {
+                out.writeRawBytes(whole, read, repeat.at - read);
+                read = repeat.at + repeat.bytes;
+            }
+            out.writeRawBytes(whole, read, wholeBytes - read);
+        } catch (IOException e) {
+            throw new IllegalStateException("writing to an array of the right size", e);
+        }
+        out.checkNoSpaceLeft();
+        return row;
+    }
+
+    private static int size(int number) {
+        return CodedOutputStream.computeUInt32SizeNoTag(number);
+    }
+}
