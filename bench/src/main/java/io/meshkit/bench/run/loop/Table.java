@@ -16,7 +16,7 @@ public final class Table {
                     + " µs/op  client µs/op  others  retries  errors";
 
     private static final String COUNTS_HEADER =
-            "system        work              outstanding  read+write calls/op  context switches/op  disk bytes/op";
+            "system        work              outstanding  read+write calls/op  context switches/op  written bytes/op";
 
     private Table() {}
 
@@ -91,13 +91,13 @@ public final class Table {
             if (operations > 0 && !counts.equals(KernelCounts.NONE)) {
                 lines.add(String.format(
                         Locale.ROOT,
-                        "%-13s %-17s %11d %20.2f %20.2f %14.0f",
+                        "%-13s %-17s %11d %20.2f %20.2f %17.0f",
                         summary.system(),
                         summary.cell().work().label(),
                         summary.cell().outstanding(),
                         counts.ioCalls() / operations,
                         counts.contextSwitches() / operations,
-                        counts.diskBytes() / operations));
+                        counts.writtenBytes() / operations));
             }
         }
         if (!lines.isEmpty()) {

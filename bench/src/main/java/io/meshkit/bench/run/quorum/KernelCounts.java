@@ -6,14 +6,14 @@ package io.meshkit.bench.run.quorum;
  * @param ioCalls         system calls of the read and write families; the kernel does not count others, such as
  *                        sendmsg and futex
  * @param contextSwitches voluntary ones, in which a thread waits, of the threads that are alive
- * @param diskBytes       written to files
+ * @param writtenBytes    passed to the write calls, for files and sockets alike
  */
-public record KernelCounts(long ioCalls, long contextSwitches, long diskBytes) {
+public record KernelCounts(long ioCalls, long contextSwitches, long writtenBytes) {
     public static final KernelCounts NONE = new KernelCounts(0, 0, 0);
 
     public KernelCounts plus(KernelCounts other) {
         return new KernelCounts(
-                ioCalls + other.ioCalls, contextSwitches + other.contextSwitches, diskBytes + other.diskBytes);
+                ioCalls + other.ioCalls, contextSwitches + other.contextSwitches, writtenBytes + other.writtenBytes);
     }
 
     /** Never negative, although the counts of a thread or process disappear when it ends. */
@@ -21,6 +21,6 @@ public record KernelCounts(long ioCalls, long contextSwitches, long diskBytes) {
         return new KernelCounts(
                 Math.max(0, ioCalls - earlier.ioCalls),
                 Math.max(0, contextSwitches - earlier.contextSwitches),
-                Math.max(0, diskBytes - earlier.diskBytes));
+                Math.max(0, writtenBytes - earlier.writtenBytes));
     }
 }

@@ -69,7 +69,8 @@ public final class ProcFiles {
         } catch (IOException | DirectoryIteratorException e) {
             return KernelCounts.NONE;
         }
-        return new KernelCounts(number(io, "syscr") + number(io, "syscw"), switches, number(io, "write_bytes"));
+        // Not write_bytes, which counts a whole page-cache folio of up to 2 MiB for each small append to a log.
+        return new KernelCounts(number(io, "syscr") + number(io, "syscw"), switches, number(io, "wchar"));
     }
 
     private String readOrEmpty(String... path) {
