@@ -16,13 +16,36 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** One node's wall clock jumps, and jumps back. Evidence: the time that the node itself reports. */
 final class ClockNemesis implements Nemesis {
-    private static final List<Integer> JUMPS_SECONDS = List.of(-40, -7, 7, 40, 300);
+    private static final int HUNDRED_DAYS_SECONDS = 100 * 24 * 60 * 60;
 
+    private final String name;
+    private final List<Integer> jumpsSeconds;
+    private final boolean needsOwnRun;
     private final Map<String, FakeClock> clocks = new ConcurrentHashMap<>();
+
+    private ClockNemesis(String name, List<Integer> jumpsSeconds, boolean needsOwnRun) {
+        this.name = name;
+        this.jumpsSeconds = jumpsSeconds;
+        this.needsOwnRun = needsOwnRun;
+    }
+
+    static ClockNemesis small() {
+        return new ClockNemesis("clock", List.of(-40, -7, 7, 40, 300), false);
+    }
+
+    /** Gets its own run, because a wrong log time would outlast the fault and be blamed on later ones. */
+    static ClockNemesis large() {
+        return new ClockNemesis("clock:days", List.of(-HUNDRED_DAYS_SECONDS, HUNDRED_DAYS_SECONDS), true);
+    }
 
     @Override
     public String name() {
-        return "clock";
+        return name;
+    }
+
+    @Override
+    public boolean needsOwnRun() {
+        return needsOwnRun;
     }
 
     @Override
@@ -52,7 +75,7 @@ final class ClockNemesis implements Nemesis {
         if (clock == null) {
             throw new IllegalStateException("not prepared");
         }
-        int jump = JUMPS_SECONDS.get(arena.random().nextInt(JUMPS_SECONDS.size()));
+        int jump = jumpsSeconds.get(arena.random().nextInt(jumpsSeconds.size()));
         clock.set(jump);
         return Evidence.injection(node.id() + " by " + jump + " s", () -> {
             long off = secondsOff(arena, node);

@@ -33,10 +33,12 @@ public final class Nemeses {
         nemeses.add(PowerNemesis::new);
         nemeses.add(TornWriteNemesis::new);
         nemeses.add(BitFlipNemesis::new);
-        nemeses.add(ClockNemesis::new);
+        nemeses.add(ClockNemesis::small);
+        nemeses.add(ClockNemesis::large);
         nemeses.add(MemberNemesis::new);
         nemeses.add(InstallNemesis::new);
         nemeses.add(WipeNemesis::new);
+        nemeses.add(RollbackNemesis::new);
         nemeses.add(TransferNemesis::new);
         nemeses.add(UpgradeNemesis::new);
         nemeses.add(PlanNemesis::new);

@@ -53,7 +53,7 @@ record WipeNemesis() implements Nemesis {
     }
 
     /** Whether it serves and votes again; false as soon as it ends. */
-    private static boolean returns(Arena arena, Node node) throws InterruptedException {
+    static boolean returns(Arena arena, Node node) throws InterruptedException {
         long start = System.nanoTime();
         while (node.isRunning() && System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(RETURN_LIMIT_MS)) {
             GetQuorumStatusResponse status = arena.cluster().ask().get(node.id());

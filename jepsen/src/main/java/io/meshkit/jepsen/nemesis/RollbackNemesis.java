@@ -1,0 +1,68 @@
+package io.meshkit.jepsen.nemesis;
+
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.disk.Trees;
+import io.meshkit.jepsen.os.Capability;
+import io.meshkit.v1.GetQuorumStatusResponse;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * Copies the data directory of a running node, as a volume snapshot does. At the end the node is killed and started on
+ * the copy, and must recover by itself. Evidence: the entries that it lost, provided that it serves and votes again.
+ */
+record RollbackNemesis() implements Nemesis {
+    /** If the other members lag behind, the lost entries may be one of the last two copies. */
+    private static final Duration OTHERS_LIMIT = Duration.ofSeconds(30);
+
+    @Override
+    public String name() {
+        return "snapshot-rollback";
+    }
+
+    @Override
+    public Set<Capability> needs() {
+        return Set.of();
+    }
+
+    @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
+    public Injection inject(Arena arena) throws IOException, InterruptedException {
+        Node node = arena.victim();
+        Path copy = node.directory().resolve("data-snapshot");
+        Trees.delete(copy);
+        // A snapshot shows all files at one instant.
+        node.pause();
+        try {
+            Trees.copy(node.data(), copy);
+        } finally {
+            node.resume();
+        }
+        long copied = logEnd(arena, node);
+        return Evidence.injection(node.id(), () -> {
+            if (!arena.cluster().isReady(arena.cluster().awaitReady(OTHERS_LIMIT))) {
+                return Evidence.of("not rolled back: not every member was up to date", 0);
+            }
+            long reached = logEnd(arena, node);
+            node.kill();
+            Trees.empty(node.data());
+            Trees.copy(copy, node.data());
+            node.start();
+            long lost = copied < 0 ? 0 : Math.max(0, reached - copied);
+            return Evidence.of(
+                    "entries lost by a node that serves and votes again", WipeNemesis.returns(arena, node) ? lost : 0);
+        });
+    }
+
+    /** The end of the node's log; -1 if it does not answer. */
+    private static long logEnd(Arena arena, Node node) {
+        GetQuorumStatusResponse status = arena.cluster().ask().get(node.id());
+        return status == null ? -1 : status.getLogEndIndex();
+    }
+}
