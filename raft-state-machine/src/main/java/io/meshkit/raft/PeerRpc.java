@@ -2,7 +2,6 @@ package io.meshkit.raft;
 
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -22,11 +21,10 @@ public interface PeerRpc extends MemberTerms {
     /**
      * Notifies the member of which data directory this one now runs on.
      *
-     * @return why the member considers that directory an old copy; empty if it does not, and will remember this start.
-     *     Fails if the member does not answer within the timeout
+     * @return what the member knows about that directory. Fails if the member does not answer within the timeout
      */
-    default CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
-        return CompletableFuture.completedFuture(Optional.empty());
+    default CompletableFuture<GreetingReply> greet(NodeId member, Incarnations starts, long timeoutMs) {
+        return CompletableFuture.completedFuture(GreetingReply.NO_OBJECTION);
     }
 
     /**

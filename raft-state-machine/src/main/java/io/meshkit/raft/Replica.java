@@ -40,11 +40,10 @@ public interface Replica extends AutoCloseable {
     /**
      * Another member announces which data directory it runs on.
      *
-     * @return why this member considers the directory an old copy; empty if it does not, and has recorded the start
-     *     durably
+     * @return what this member knows about the directory; unless it objects, it has recorded the start durably
      */
-    default Optional<String> greeted(NodeId member, Incarnations starts) {
-        return Optional.empty();
+    default GreetingReply greeted(NodeId member, Incarnations starts) {
+        return GreetingReply.NO_OBJECTION;
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.meshkit.raft.identity;
 
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
@@ -12,12 +13,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Announces this start to each other member until it has answered, and again from time to time. The others remember
- * the start, and object if this member's directory lacks an earlier one.
+ * the start, and object if this member's directory lacks an earlier one. The leader also reports what this member has
+ * acknowledged, which reveals a copy that was taken since the last start.
  *
  * <p>Thread: {@link #sweep} the sweeper's; answers come on any.
  */
@@ -37,6 +40,7 @@ final class IncarnationAnnouncer {
     private final VoteGate gate;
     private final PeerRpc peers;
     private final Supplier<Membership> membership;
+    private final LongSupplier lastHeldIndex;
     private final BiConsumer<NodeId, String> onObjection;
     private final Map<NodeId, Long> notifiedNanos = new HashMap<>();
     private final Set<NodeId> asked = new HashSet<>();
@@ -50,12 +54,14 @@ final class IncarnationAnnouncer {
             VoteGate gate,
             PeerRpc peers,
             Supplier<Membership> membership,
+            LongSupplier lastHeldIndex,
             BiConsumer<NodeId, String> onObjection) {
         this.self = self;
         this.starts = starts;
         this.gate = gate;
         this.peers = peers;
         this.membership = membership;
+        this.lastHeldIndex = lastHeldIndex;
         this.onObjection = onObjection;
     }
 
@@ -70,7 +76,7 @@ final class IncarnationAnnouncer {
             NodeId id = member.id();
             if (!id.equals(self) && begin(id, nowNanos)) {
                 var unused = peers.greet(id, starts, TIMEOUT_MS)
-                        .whenComplete((objection, failure) -> answered(id, nowNanos, objection, failure));
+                        .whenComplete((reply, failure) -> answered(id, nowNanos, reply, failure));
             }
         }
     }
@@ -81,21 +87,33 @@ final class IncarnationAnnouncer {
         return isDue && asked.add(member);
     }
 
-    private void answered(
-            NodeId member, long askedNanos, @Nullable Optional<String> objection, @Nullable Throwable failure) {
+    private void answered(NodeId member, long askedNanos, @Nullable GreetingReply reply, @Nullable Throwable failure) {
         synchronized (this) {
             asked.remove(member);
             if (failure == null) {
                 notifiedNanos.put(member, askedNanos);
             }
         }
-        if (failure != null || objection == null) {
+        if (failure != null || reply == null) {
             return;
         }
+        Optional<String> objection = reply.objection().or(() -> missingEntries(reply.acknowledgedIndex()));
         if (objection.isPresent()) {
             onObjection.accept(member, objection.get());
         } else {
             gate.known(member);
         }
+    }
+
+    /** Compared here, after the reply, because the log may have grown since the announcement was sent. */
+    private Optional<String> missingEntries(long acknowledgedIndex) {
+        // A returning member has given up its former acknowledgements.
+        if (acknowledgedIndex == 0 || gate.isReturning()) {
+            return Optional.empty();
+        }
+        long held = lastHeldIndex.getAsLong();
+        return held >= acknowledgedIndex
+                ? Optional.empty()
+                : Optional.of("it has acknowledged log entry " + acknowledgedIndex + ", but its log ends at " + held);
     }
 }

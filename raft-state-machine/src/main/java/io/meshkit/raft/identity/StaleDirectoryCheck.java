@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -50,11 +51,12 @@ public final class StaleDirectoryCheck {
     }
 
     /** Announces this start to the others; to be called with the clock's value at short intervals. */
-    public LongConsumer announcer(NodeId self, PeerRpc peers, Supplier<Membership> membership) {
-        return new IncarnationAnnouncer(self, starts, gate, peers, membership, this::stale)::sweep;
+    public LongConsumer announcer(
+            NodeId self, PeerRpc peers, Supplier<Membership> membership, LongSupplier lastHeldIndex) {
+        return new IncarnationAnnouncer(self, starts, gate, peers, membership, lastHeldIndex, this::stale)::sweep;
     }
 
-    /** As {@link io.meshkit.raft.Replica#greeted}. */
+    /** The objection of {@link io.meshkit.raft.Replica#greeted}. */
     public Optional<String> greeted(NodeId member, Incarnations shown) {
         try {
             Optional<String> objection = known.greeted(member, shown);

@@ -5,6 +5,7 @@ import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.Errors;
 import io.meshkit.raft.FollowerProgress;
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.Member;
@@ -92,7 +93,8 @@ public final class QuorumReplica implements RatisReplica {
         LogPurge purge = new LogPurge(division.getRaftLog(), RatisSettings.directory(config), config.snapshots());
         core.stateMachine().attach(hold::coverable, purge::upTo, this::membership);
         core.standing().gate().attach(leadership::voters);
-        LongConsumer announcer = core.standing().announcer(config.self(), parts.peers(), this::membership);
+        LongConsumer announcer =
+                core.standing().announcer(config.self(), parts.peers(), this::membership, this::lastHeldIndex);
         core.stateMachine().onLeaderReady(() -> core.executor().execute(proposer::pump));
         SnapshotTrigger snapshots =
                 new SnapshotTrigger(core.progress(), config.snapshots(), this::flush, admin::createSnapshot);
@@ -217,8 +219,25 @@ public final class QuorumReplica implements RatisReplica {
     }
 
     @Override
-    public Optional<String> greeted(NodeId member, Incarnations starts) {
-        return core.standing().greeted(member, starts);
+    public GreetingReply greeted(NodeId member, Incarnations starts) {
+        return new GreetingReply(core.standing().greeted(member, starts), acknowledgedBy(member));
+    }
+
+    /** Only committed entries count, because a new leader may truncate the others. */
+    private long acknowledgedBy(NodeId member) {
+        // Read first: once this member has stopped leading, its commit index covers another leader's entries.
+        long committed = division.getRaftLog().getLastCommittedIndex();
+        return core.spreader().followers().stream()
+                .filter(follower -> follower.member().equals(member))
+                .mapToLong(follower -> Math.min(follower.matchIndex(), committed))
+                .reduce(0, Math::max);
+    }
+
+    /** The last entry that this member holds, in its log or in a snapshot that has replaced the log. */
+    private long lastHeldIndex() {
+        return Math.max(
+                division.getRaftLog().getNextIndex() - 1,
+                core.progress().applied().index());
     }
 
     @Override

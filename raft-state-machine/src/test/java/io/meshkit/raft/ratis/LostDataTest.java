@@ -78,6 +78,41 @@ class LostDataTest {
     }
 
     @Test
+    void copyOfARunningMember_isRecognizedByWhatItAcknowledged() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
+            quorum.startAll();
+            quorum.put("a");
+            quorum.requireSameState();
+            NodeId copied = quorum.follower().self();
+            NodeId leader = quorum.leader().self();
+            NodeId lagging = quorum.all().stream()
+                    .map(RatisReplica::self)
+                    .filter(node -> !node.equals(copied) && !node.equals(leader))
+                    .findFirst()
+                    .orElseThrow();
+            copy(quorum.directory(copied), copy);
+            quorum.stop(lagging);
+            quorum.put("acknowledged");
+            quorum.stop(copied);
+            DurableFiles.deleteTree(quorum.directory(copied));
+            copy(copy, quorum.directory(copied));
+
+            quorum.start(copied);
+            Await.until("the old copy to be known", () -> !quorum.restarts.isEmpty());
+            assertThat(quorum.restarts.getFirst()).contains("old copy", "has acknowledged log entry");
+            quorum.stopAll();
+            assertThatThrownBy(() -> quorum.start(copied))
+                    .isInstanceOf(StartupException.class)
+                    .hasMessageContaining("old copy");
+
+            quorum.start(lagging);
+            quorum.start(leader);
+            assertThat(quorum.read(quorum.get(lagging), "acknowledged")).isEqualTo(1);
+            assertThat(quorum.fatals).isEmpty();
+        }
+    }
+
+    @Test
     void memberWithoutItsData_comesBackUnderItsIdAndVotes() throws Exception {
         try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
             quorum.startAll();

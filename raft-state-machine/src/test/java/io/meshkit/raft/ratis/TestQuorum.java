@@ -10,6 +10,7 @@ import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.CheckpointManifest;
 import io.meshkit.raft.Failures;
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.Member;
@@ -40,7 +41,6 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
@@ -390,7 +390,7 @@ public final class TestQuorum implements AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
+        public CompletableFuture<GreetingReply> greet(NodeId member, Incarnations starts, long timeoutMs) {
             RatisReplica replica = running.get(member);
             return replica == null
                     ? CompletableFuture.failedFuture(new IOException(member + " does not answer"))

@@ -27,6 +27,7 @@ import io.meshkit.internal.v1.ReadIndexRequest;
 import io.meshkit.internal.v1.ReadIndexResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
@@ -172,7 +173,7 @@ public final class GrpcPeerRpc
     }
 
     @Override
-    public CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
+    public CompletableFuture<GreetingReply> greet(NodeId member, Incarnations starts, long timeoutMs) {
         GreetRequest request = GreetRequest.newBuilder()
                 .setAbsentSince(starts.absentSince())
                 .setCount(starts.count())
@@ -183,7 +184,9 @@ public final class GrpcPeerRpc
                 .exceptionallyCompose(failure -> isUnknownThere(failure)
                         ? CompletableFuture.completedFuture(GreetResponse.getDefaultInstance())
                         : CompletableFuture.failedFuture(failure))
-                .thenApply(said -> Optional.of(said.getObjection()).filter(objection -> !objection.isEmpty()));
+                .thenApply(said -> new GreetingReply(
+                        Optional.of(said.getObjection()).filter(objection -> !objection.isEmpty()),
+                        said.getAcknowledgedIndex()));
     }
 
     /** Whether the member runs an older version that does not have this call. */

@@ -10,6 +10,7 @@ import io.meshkit.internal.v1.MembersRequest;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.bootstrap.RenewalAnswers;
@@ -63,8 +64,10 @@ public final class MemberNodeService extends MemberNodeServiceGrpc.MemberNodeSer
     public void greet(GreetRequest request, StreamObserver<GreetResponse> observer) {
         LeaseNodeService.answer(observer, () -> {
             Incarnations starts = new Incarnations(request.getAbsentSince(), request.getCount(), request.getIdsList());
+            GreetingReply reply = replica.greeted(NodeGate.CALLER.get(), starts);
             return GreetResponse.newBuilder()
-                    .setObjection(replica.greeted(NodeGate.CALLER.get(), starts).orElse(""))
+                    .setObjection(reply.objection().orElse(""))
+                    .setAcknowledgedIndex(reply.acknowledgedIndex())
                     .build();
         });
     }

@@ -5,12 +5,12 @@ import io.meshkit.internal.v1.FinalizeRequest;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.NodeId;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.ListQuorumMembersResponse;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -29,7 +29,7 @@ public interface MemberCalls {
     CompletableFuture<ListQuorumMembersResponse> list(NodeId leader, long deadlineMs);
 
     /** Notifies the member of this node's starts, like {@link io.meshkit.raft.PeerRpc#greet}. */
-    CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs);
+    CompletableFuture<GreetingReply> greet(NodeId member, Incarnations starts, long timeoutMs);
 
     CompletableFuture<ReturnResponse> comeBack(NodeId leader, ReturnRequest request, long deadlineMs);
 

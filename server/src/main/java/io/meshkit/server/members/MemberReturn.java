@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LostData;
 import io.meshkit.raft.NodeId;
@@ -85,7 +86,9 @@ public final class MemberReturn implements AutoCloseable {
             return Optional.empty();
         }
         return directory.others().stream()
-                .map(node -> calls.greet(node, Incarnations.none(0), ASK_MS).exceptionally(failure -> Optional.empty()))
+                .map(node -> calls.greet(node, Incarnations.none(0), ASK_MS)
+                        .thenApply(GreetingReply::objection)
+                        .exceptionally(failure -> Optional.empty()))
                 .toList()
                 .stream()
                 .flatMap(answer -> answer.join().stream())
@@ -105,7 +108,9 @@ public final class MemberReturn implements AutoCloseable {
                 }
                 if (System.nanoTime() - remindAt > 0) {
                     LOG.warn(
-                            "{} is still waiting for the other members to remove it and add it again: {}",
+                            "{} is still waiting for the other members to remove it and add it again: {}. If a majority"
+                                    + " of the members has lost its data, waiting does not help: rebuild the quorum"
+                                    + " with omnirelay quorum recover",
                             self.getNode(),
                             e.getMessage());
                     remindAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REMIND_MS);

@@ -9,6 +9,7 @@ import io.meshkit.internal.v1.IssuingKey;
 import io.meshkit.internal.v1.MembersResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.bootstrap.AuthorityCalls;
@@ -36,7 +37,6 @@ import io.meshkit.v1.ReleaseExpiryGuardRequest;
 import io.meshkit.v1.ReleaseExpiryGuardResponse;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** The other members of a node that has none: every call fails as unreachable. */
@@ -107,7 +107,7 @@ final class NoMemberClients
     }
 
     @Override
-    public CompletableFuture<Optional<String>> greet(NodeId member, Incarnations starts, long timeoutMs) {
+    public CompletableFuture<GreetingReply> greet(NodeId member, Incarnations starts, long timeoutMs) {
         return notThere(member);
     }
 

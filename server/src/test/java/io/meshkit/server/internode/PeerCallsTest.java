@@ -201,7 +201,8 @@ class PeerCallsTest {
     /** As of an older version: this node port has no such service. */
     @Test
     void greeting_toAMemberThatDoesNotKnowIt_meetsNoObjection() throws Exception {
-        assertThat(get(calls.greet(SERVER, Incarnations.none(0), 5_000))).isEmpty();
+        assertThat(get(calls.greet(SERVER, Incarnations.none(0), 5_000)).objection())
+                .isEmpty();
     }
 
     @Test
