@@ -16,20 +16,32 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Knows the addresses of other nodes: from the Raft configuration; before there is one, from what a member has said; at
- * first, from the configuration file. Thread: any number.
+ * first, from the configuration file and from {@link KnownMembersFile}. Thread: any number.
  */
 public final class MemberDirectory {
     private final ServerConfig config;
     private final Map<NodeId, Member> reported = new ConcurrentHashMap<>();
+    private final KnownMembersFile file;
+    private final List<Member> remembered;
     private volatile @Nullable Replica replica;
 
     public MemberDirectory(ServerConfig config) {
         this.config = config;
+        this.file = new KnownMembersFile(config);
+        this.remembered = file.read();
     }
 
     /** From now on the replica's Raft configuration comes first. */
     public void attach(Replica attached) {
         replica = attached;
+    }
+
+    /** Saves the members of the Raft configuration outside the data directory, if they have changed. Thread: one. */
+    void remember() {
+        Replica source = replica;
+        if (source != null) {
+            file.save(source.membership().members());
+        }
     }
 
     /** Learns the members that another member has listed. */
@@ -58,7 +70,11 @@ public final class MemberDirectory {
                 return Optional.of(member);
             }
         }
-        return Optional.ofNullable(reported.get(id)).or(() -> configured(id));
+        return Optional.ofNullable(reported.get(id))
+                .or(() -> configured(id))
+                .or(() -> remembered.stream()
+                        .filter(member -> member.id().equals(id))
+                        .findFirst());
     }
 
     private Optional<Member> configured(NodeId id) {
@@ -83,6 +99,7 @@ public final class MemberDirectory {
         members().forEach(member -> ids.add(member.id()));
         config.members().forEach(member -> ids.add(new NodeId(member.node())));
         ids.addAll(reported.keySet());
+        remembered.forEach(member -> ids.add(member.id()));
         ids.remove(new NodeId(config.node()));
         return ids;
     }

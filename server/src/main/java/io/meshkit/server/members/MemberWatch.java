@@ -126,6 +126,9 @@ public final class MemberWatch implements AutoCloseable {
         int rounds = 0;
         while (!closed) {
             pause();
+            if (!closed) {
+                directory.remember();
+            }
             boolean outside = !replica.membership().contains(self);
             if (closed || (!outside && replica.leader().isPresent())) {
                 rounds = 0;

@@ -1,0 +1,99 @@
+package io.meshkit.server.members;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.Member;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.storage.DurableFiles;
+import io.meshkit.v1.QuorumMember;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The members that this node has last seen, in a file next to its Raft key. A member that loses its data directory
+ * asks them, even if every member in its configuration has been replaced. Thread: one at a time.
+ */
+final class KnownMembersFile {
+    private static final Logger LOG = LoggerFactory.getLogger(KnownMembersFile.class);
+    private static final String HEADER =
+            "# Written by the node: member, then its HTTPS, gRPC, Raft and node address.\n";
+    private static final int FIELDS = 5;
+
+    private final Path file;
+    private final List<Member> configured;
+    /** What the file was last meant to hold, so that a failure is logged once for each change of members. */
+    private @Nullable List<Member> saved;
+
+    KnownMembersFile(ServerConfig config) {
+        this.file = config.raftTls().key().toAbsolutePath().resolveSibling("known-members-" + config.node());
+        this.configured = config.members().stream().map(QuorumMembers::of).toList();
+    }
+
+    /** Returns an empty list if the file is missing or damaged. */
+    List<Member> read() {
+        try {
+            return Files.readAllLines(file).stream()
+                    .filter(line -> !line.isBlank() && !line.startsWith("#"))
+                    .map(KnownMembersFile::parse)
+                    .toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException | RegistryException | IllegalArgumentException e) {
+            LOG.warn("ignoring {}, which cannot be read: {}", file, e.getMessage());
+            return List.of();
+        }
+    }
+
+    /** Writes the file, unless the configuration names all the members anyway. */
+    void save(List<Member> members) {
+        if (members.isEmpty() || members.equals(saved)) {
+            return;
+        }
+        saved = members;
+        if (configured.containsAll(members) && !Files.exists(file)) {
+            return;
+        }
+        try {
+            DurableFiles.replace(
+                    file, members.stream().map(KnownMembersFile::line).collect(Collectors.joining("", HEADER, "")));
+        } catch (IOException e) {
+            LOG.warn(
+                    "failed to save the current members to {} ({}). Keep the members in this node's configuration up to"
+                            + " date, or it may not find the quorum after losing its data",
+                    file,
+                    e.toString());
+        }
+    }
+
+    private static String line(Member member) {
+        QuorumMember known = QuorumMembers.toProto(member);
+        return String.join(
+                        " ",
+                        known.getNode(),
+                        known.getHttpsAddress(),
+                        known.getGrpcAddress(),
+                        known.getRaftAddress(),
+                        known.getNodeAddress())
+                + "\n";
+    }
+
+    private static Member parse(String line) {
+        String[] fields = line.strip().split("\\s+", -1);
+        if (fields.length != FIELDS) {
+            throw new IllegalArgumentException("a line has " + fields.length + " fields instead of " + FIELDS);
+        }
+        return QuorumMembers.of(QuorumMember.newBuilder()
+                .setNode(fields[0])
+                .setHttpsAddress(fields[1])
+                .setGrpcAddress(fields[2])
+                .setRaftAddress(fields[3])
+                .setNodeAddress(fields[4])
+                .build());
+    }
+}
