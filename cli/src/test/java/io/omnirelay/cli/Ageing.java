@@ -183,22 +183,8 @@ final class Ageing {
     }
 
     private void refreshContexts() throws Exception {
-        List<Endpoint> endpoints = members.keySet().stream()
-                .map(node -> new Endpoint(node, "127.0.0." + node.substring("node-".length()), port, port + 1))
-                .toList();
         for (AgeingClient client : clients) {
-            ClientContext old = ClientContext.load(client.context());
-            SecretFiles.write(
-                    client.context().resolve("client.yaml"),
-                    new ClientContext(
-                                    old.name(),
-                                    old.clusterId(),
-                                    endpoints,
-                                    old.ca(),
-                                    old.certificate(),
-                                    old.key(),
-                                    old.tokenFile())
-                            .toYaml(client.context()));
+            ok("context refresh --context " + client.context());
             client.reopen();
         }
     }

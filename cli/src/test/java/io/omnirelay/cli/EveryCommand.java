@@ -88,6 +88,7 @@ final class EveryCommand {
             "mesh config sync a --out FILE.synced --once",
             "mesh config import --from etcd FILE",
             "context add a CONTEXT",
+            "context refresh",
             "context use none",
             "context remove none",
             "context delete none",

@@ -2,6 +2,11 @@ package io.omnirelay.cli.context;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.Endpoint;
+import io.meshkit.v1.ListQuorumMembersRequest;
+import io.meshkit.v1.QuorumMember;
+import io.meshkit.v1.QuorumServiceGrpc;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -13,12 +18,16 @@ import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
+import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,7 +40,7 @@ import picocli.CommandLine.Parameters;
         description = "Names the quorums and credentials that you work with, and selects one.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false)
-@IgnoredOptions({"--context", "--timeout", "--consistency", "--node", "--transport", "--verbose"})
+@IgnoredOptions("--consistency")
 public final class ContextCommand {
     private static final String NAME = "The context's name.";
 
@@ -63,6 +72,7 @@ public final class ContextCommand {
         this.contexts = NamedContexts.of(streams);
     }
 
+    @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose"})
     @Command(description = "Lists the contexts, and marks the one that commands use.")
     int list() {
         Path current = ContextResolver.of(null, streams).clientYaml();
@@ -81,7 +91,7 @@ public final class ContextCommand {
         return 0;
     }
 
-    @IgnoredOptions({"--output", "--json"})
+    @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose", "--output", "--json"})
     @Command(description = "Gives a name to a client.yaml, which stays where it is.")
     int add(
             @Parameters(paramLabel = "NAME", description = NAME) String name,
@@ -110,7 +120,7 @@ public final class ContextCommand {
         return 0;
     }
 
-    @IgnoredOptions({"--output", "--json"})
+    @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose", "--output", "--json"})
     @Command(
             description =
                     "Selects the context for later commands, in this terminal and in those that have not selected one.")
@@ -124,7 +134,7 @@ public final class ContextCommand {
         return 0;
     }
 
-    @IgnoredOptions({"--output", "--json"})
+    @IgnoredOptions({"--context", "--timeout", "--node", "--transport", "--verbose", "--output", "--json"})
     @Command(aliases = "delete", description = "Removes the name; the client.yaml stays.")
     int remove(@Parameters(paramLabel = "NAME", description = NAME) String name) throws IOException {
         Path file = require(name);
@@ -135,6 +145,36 @@ public final class ContextCommand {
                     .rememberContext(ContextResolver.byDefault(streams).clientYaml());
         }
         streams.out().println("context " + name + ": removed");
+        return 0;
+    }
+
+    @IgnoredOptions({"--output", "--json"})
+    @Command(description = "Rewrites the endpoints in the client.yaml with the quorum's current members.")
+    int refresh(
+            @Option(
+                            names = "--force",
+                            description = "Replace the endpoints even if none of them is the address of a member.")
+                    boolean force)
+            throws IOException {
+        try (Session session = Session.ofOneRegion(global, streams)) {
+            Path file = ContextResolver.of(global.context(), streams).readable().toRealPath();
+            List<QuorumMember> members = session.call(
+                            QuorumServiceGrpc.getListQuorumMembersMethod(),
+                            ListQuorumMembersRequest.getDefaultInstance())
+                    .getMembersList();
+            ClientContext former = Session.load(file);
+            ClientContext current = EndpointRefresh.of(former, members, force);
+            boolean changed = !current.equals(former);
+            if (changed) {
+                Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
+                SecretFiles.write(file, current.toYaml(Objects.requireNonNull(file.getParent())));
+                Files.setPosixFilePermissions(file, mode);
+            }
+            streams.out()
+                    .println(file
+                            + (changed ? " now names " : " already names ")
+                            + current.endpoints().stream().map(Endpoint::node).collect(Collectors.joining(", ")));
+        }
         return 0;
     }
 
