@@ -46,6 +46,11 @@ public interface Replica extends AutoCloseable {
         return GreetingReply.NO_OBJECTION;
     }
 
+    /** The other members that are running, have lost their data, and wait to be removed and added again. */
+    default List<NodeId> membersWithoutData() {
+        return List.of();
+    }
+
     /**
      * The log index from which this member, which has lost its data, is out of the quorum; it has no vote until it is
      * taken back. Empty if it is not returning.

@@ -22,6 +22,7 @@ import io.omnirelay.cli.doctor.Finding.Result;
 import io.omnirelay.cli.doctor.IssuerChecks;
 import io.omnirelay.cli.doctor.Report;
 import io.omnirelay.cli.ops.members.Addresses;
+import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.Seen;
@@ -138,7 +139,9 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.add(
                     view.ready()
                             ? Check.MAJORITY.well("quorum", found)
-                            : Check.MAJORITY.warning("quorum", found, "start those that are down"));
+                            : LostMembers.of(view)
+                                    .lostMajority()
+                                    .orElse(Check.MAJORITY.warning("quorum", found, "start those that are down")));
             for (Seen seen : view.nodes()) {
                 if (seen.error() != null) {
                     findings.add(silent(seen.node(), seen.error()));

@@ -3,6 +3,8 @@ package io.omnirelay.cli.quorum;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.doctor.Finding;
+import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.Seen;
 import io.omnirelay.cli.output.ErrorPrinter;
@@ -19,6 +21,7 @@ import io.omnirelay.cli.quorum.process.StartupState.State;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -45,6 +48,14 @@ record UpReport(Layout layout, String up, boolean isNew, Format format, Streams 
                 .filter(new NodeMarks(layout)::hasFiles)
                 .forEach(node -> text().println(node + " was removed from the quorum, and is not started. "
                         + layout.node(node) + " can be deleted."));
+        LostMembers lost = LostMembers.of(result.view());
+        Optional<Finding> lostMajority = lost.lostMajority();
+        if (lostMajority.isPresent()) {
+            return print(RegistryException.detail(
+                            ErrorCode.NO_QUORUM, lostMajority.get().found(), lost.hint())
+                    .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                    .build());
+        }
         silentElsewhere(result)
                 .forEach(node -> text().println(node + " does not answer, and its files are not in "
                         + layout.directory() + ": start it where they are."));

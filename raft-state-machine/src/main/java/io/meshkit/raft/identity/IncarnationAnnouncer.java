@@ -1,5 +1,6 @@
 package io.meshkit.raft.identity;
 
+import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.Member;
@@ -7,20 +8,19 @@ import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Announces this start to each other member until it has answered, and again from time to time. The others remember
- * the start, and object if this member's directory lacks an earlier one. The leader also reports what this member has
- * acknowledged, which reveals a copy that was taken since the last start.
+ * the start, and object if this member's directory lacks an earlier one. They also report what this member has
+ * acknowledged, which reveals a copy that was taken since the last start. Only one of them may know that, so an answer
+ * opens the vote gate only when the announcements that are in flight have been answered or have failed.
  *
  * <p>Thread: {@link #sweep} the sweeper's; answers come on any.
  */
@@ -40,10 +40,13 @@ final class IncarnationAnnouncer {
     private final VoteGate gate;
     private final PeerRpc peers;
     private final Supplier<Membership> membership;
-    private final LongSupplier lastHeldIndex;
+    private final BiConsumer<NodeId, Acknowledgement> onAcknowledged;
     private final BiConsumer<NodeId, String> onObjection;
-    private final Map<NodeId, Long> notifiedNanos = new HashMap<>();
-    private final Set<NodeId> asked = new HashSet<>();
+    private final Map<NodeId, Long> notifiedNanos = new ConcurrentHashMap<>();
+
+    /** The latest announcement to each member; completes with whether the member accepts the directory. */
+    private final Map<NodeId, CompletableFuture<Boolean>> asked = new HashMap<>();
+
     private boolean hasLooked;
     private long lookedNanos;
 
@@ -54,14 +57,14 @@ final class IncarnationAnnouncer {
             VoteGate gate,
             PeerRpc peers,
             Supplier<Membership> membership,
-            LongSupplier lastHeldIndex,
+            BiConsumer<NodeId, Acknowledgement> onAcknowledged,
             BiConsumer<NodeId, String> onObjection) {
         this.self = self;
         this.starts = starts;
         this.gate = gate;
         this.peers = peers;
         this.membership = membership;
-        this.lastHeldIndex = lastHeldIndex;
+        this.onAcknowledged = onAcknowledged;
         this.onObjection = onObjection;
     }
 
@@ -72,48 +75,40 @@ final class IncarnationAnnouncer {
         }
         hasLooked = true;
         lookedNanos = nowNanos;
-        for (Member member : membership.get().members()) {
-            NodeId id = member.id();
-            if (!id.equals(self) && begin(id, nowNanos)) {
-                var unused = peers.greet(id, starts, TIMEOUT_MS)
-                        .whenComplete((reply, failure) -> answered(id, nowNanos, reply, failure));
-            }
+        List<NodeId> due = membership.get().members().stream()
+                .map(Member::id)
+                .filter(id -> !id.equals(self) && isDue(id, nowNanos))
+                .toList();
+        for (NodeId id : due) {
+            asked.put(
+                    id,
+                    peers.greet(id, starts, TIMEOUT_MS)
+                            .thenApply(reply -> accepts(id, nowNanos, reply))
+                            .exceptionally(failure -> false));
+        }
+        CompletableFuture<Void> all = CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new));
+        for (NodeId id : due) {
+            var unused = all.thenAcceptBoth(asked.get(id), (done, accepts) -> {
+                if (accepts) {
+                    gate.known(id);
+                }
+            });
         }
     }
 
-    private synchronized boolean begin(NodeId member, long nowNanos) {
+    private boolean isDue(NodeId member, long nowNanos) {
+        CompletableFuture<Boolean> latest = asked.get(member);
+        if (latest != null && !latest.isDone()) {
+            return false;
+        }
         Long notified = notifiedNanos.get(member);
-        boolean isDue = notified == null || nowNanos - notified >= TimeUnit.MILLISECONDS.toNanos(AGAIN_MS);
-        return isDue && asked.add(member);
+        return notified == null || nowNanos - notified >= TimeUnit.MILLISECONDS.toNanos(AGAIN_MS);
     }
 
-    private void answered(NodeId member, long askedNanos, @Nullable GreetingReply reply, @Nullable Throwable failure) {
-        synchronized (this) {
-            asked.remove(member);
-            if (failure == null) {
-                notifiedNanos.put(member, askedNanos);
-            }
-        }
-        if (failure != null || reply == null) {
-            return;
-        }
-        Optional<String> objection = reply.objection().or(() -> missingEntries(reply.acknowledgedIndex()));
-        if (objection.isPresent()) {
-            onObjection.accept(member, objection.get());
-        } else {
-            gate.known(member);
-        }
-    }
-
-    /** Compared here, after the reply, because the log may have grown since the announcement was sent. */
-    private Optional<String> missingEntries(long acknowledgedIndex) {
-        // A returning member has given up its former acknowledgements.
-        if (acknowledgedIndex == 0 || gate.isReturning()) {
-            return Optional.empty();
-        }
-        long held = lastHeldIndex.getAsLong();
-        return held >= acknowledgedIndex
-                ? Optional.empty()
-                : Optional.of("it has acknowledged log entry " + acknowledgedIndex + ", but its log ends at " + held);
+    private boolean accepts(NodeId member, long askedNanos, GreetingReply reply) {
+        notifiedNanos.put(member, askedNanos);
+        reply.objection().ifPresent(why -> onObjection.accept(member, why));
+        onAcknowledged.accept(member, reply.acknowledged());
+        return reply.objection().isEmpty();
     }
 }

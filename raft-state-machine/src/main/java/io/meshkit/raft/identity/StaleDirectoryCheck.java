@@ -2,6 +2,8 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.LogPosition;
+import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.Membership;
@@ -12,8 +14,8 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +36,7 @@ public final class StaleDirectoryCheck {
     private final FatalHandler fatal;
     private final Incarnations starts;
     private final Set<NodeId> objectedTo = ConcurrentHashMap.newKeySet();
+    private final MembersWithoutData withoutData = new MembersWithoutData(System::nanoTime);
 
     /** Records this start in the data directory. */
     public StaleDirectoryCheck(DataDirectory data, VoteGate gate, Progress progress, FatalHandler fatal)
@@ -50,17 +53,37 @@ public final class StaleDirectoryCheck {
         return gate;
     }
 
-    /** Announces this start to the others; to be called with the clock's value at short intervals. */
+    public MembersWithoutData withoutData() {
+        return withoutData;
+    }
+
+    /**
+     * Announces this start to the others; to be called with the clock's value at short intervals.
+     *
+     * @param onAcknowledged called with each member that answers, and what it knows this member to have stored
+     */
     public LongConsumer announcer(
-            NodeId self, PeerRpc peers, Supplier<Membership> membership, LongSupplier lastHeldIndex) {
-        return new IncarnationAnnouncer(self, starts, gate, peers, membership, lastHeldIndex, this::stale)::sweep;
+            NodeId self,
+            PeerRpc peers,
+            Supplier<Membership> membership,
+            BiConsumer<NodeId, Acknowledgement> onAcknowledged) {
+        return new IncarnationAnnouncer(
+                self, starts, gate, peers, membership, onAcknowledged, (by, why) -> stale(by, why, false))::sweep;
     }
 
     /** The objection of {@link io.meshkit.raft.Replica#greeted}. */
-    public Optional<String> greeted(NodeId member, Incarnations shown) {
+    public Optional<String> greeted(NodeId member, Incarnations shown, Membership membership) {
         try {
             Optional<String> objection = known.greeted(member, shown);
-            if (objection.isPresent() && objectedTo.add(member)) {
+            if (objection.isEmpty()) {
+                withoutData.remove(member);
+            } else if (shown.count() == 0) {
+                // Only a member that has no usable directory announces no start.
+                if (withoutData.add(member)) {
+                    LOG.warn("{} is running, but has lost its data", member);
+                    withoutData.lostMajority(membership).ifPresent(LOG::error);
+                }
+            } else if (objectedTo.add(member)) {
                 LOG.error(
                         "{} was started on an old copy of its data directory: {}. If a majority works with old copies, what"
                                 + " was acknowledged since they were made is lost",
@@ -77,8 +100,28 @@ public final class StaleDirectoryCheck {
         }
     }
 
-    private void stale(NodeId by, String why) {
-        if (!gate.stale()) {
+    /**
+     * Gives up the directory if the log ends below an entry that this member has acknowledged.
+     *
+     * @param logEnd read only now, because the log may have grown since the other member was asked
+     */
+    public void requireEntries(NodeId by, Acknowledgement acknowledged, Supplier<LogPosition> logEnd) {
+        // A returning member has given up its former acknowledgements.
+        if (acknowledged.index() <= 0 || gate.isReturning()) {
+            return;
+        }
+        LogPosition end = logEnd.get();
+        if (end.index() < acknowledged.index()) {
+            // An entry of a later term shows that a leader was already elected without the lost entries.
+            stale(
+                    by,
+                    "it has acknowledged log entry " + acknowledged.index() + ", but its log ends at " + end.index(),
+                    end.term() <= acknowledged.term());
+        }
+    }
+
+    private void stale(NodeId by, String why, boolean evenIfLate) {
+        if (!gate.stale(evenIfLate)) {
             return;
         }
         LOG.error(

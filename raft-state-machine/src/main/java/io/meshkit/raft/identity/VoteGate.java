@@ -63,11 +63,12 @@ public final class VoteGate {
      * open for a while: a majority then works with this directory, and it is the objecting member whose history
      * differs.
      *
+     * @param evenIfLate true if the histories are known not to differ
      * @return false if this was known or is ignored
      */
-    synchronized boolean stale() {
+    synchronized boolean stale(boolean evenIfLate) {
         boolean isLate = wasOpen && nanoTime.getAsLong() - openedNanos > TimeUnit.MILLISECONDS.toNanos(OBJECTION_MS);
-        if (isStale || isLate) {
+        if (isStale || (isLate && !evenIfLate)) {
             return false;
         }
         isStale = true;

@@ -27,6 +27,7 @@ final class LinkFeed {
     private final FollowerInfo follower;
     private final RaftLog log;
     private final AppendEntriesRequestProto header;
+    private boolean isFirst = true;
 
     LinkFeed(LogAppender appender) {
         this.appender = appender;
@@ -78,6 +79,11 @@ final class LinkFeed {
             bytes += entry.getSerializedSize();
         }
         request.setLeaderCommit(Math.min(committed(), index - 1));
+        if (isFirst) {
+            // A follower cannot lose entries while the connection lasts.
+            isFirst = false;
+            AcknowledgedIndex.put(request, Math.min(committed(), previous.getIndex()));
+        }
         // Checked last: in a later term the log may be another leader's.
         if (!appender.isRunning() || appender.getServer().getInfo().getCurrentTerm() != header.getLeaderTerm()) {
             throw new IOException("this member no longer leads");

@@ -1,10 +1,13 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.link.FollowerLink;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
@@ -28,10 +31,28 @@ final class CommitSpreader {
 
     private final List<LeanAppender> appenders = new CopyOnWriteArrayList<>();
 
+    /** What followers have acknowledged to appenders that are no longer in the list. */
+    private final Map<NodeId, Acknowledgement> formerlyAcknowledged = new ConcurrentHashMap<>();
+
     /** Adds a log appender of this member; each term of leadership creates new ones. */
     void add(LeanAppender appender) {
-        appenders.removeIf(former -> !former.isRunning());
+        for (LeanAppender former : appenders) {
+            if (!former.isRunning()) {
+                formerlyAcknowledged.merge(
+                        new NodeId(former.getFollowerId().toString()), former.acknowledged(), Acknowledgement::max);
+                appenders.remove(former);
+            }
+        }
         appenders.add(appender);
+    }
+
+    /** The last committed entry that the member has acknowledged to this one, in any term since this one started. */
+    Acknowledgement acknowledgedBy(NodeId member) {
+        return appenders.stream()
+                .filter(appender -> appender.getFollowerId().toString().equals(member.value()))
+                .map(LeanAppender::acknowledged)
+                .reduce(Acknowledgement.NONE, Acknowledgement::max)
+                .max(formerlyAcknowledged.getOrDefault(member, Acknowledgement.NONE));
     }
 
     /** The progress of every member to which this one replicates its log; empty unless it leads. */

@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -22,13 +23,16 @@ final class FollowerAppends {
     private final RaftServer server;
     private final RaftGroupId group;
     private final TermVoteGuard guard;
+    private final LogEvidence evidence;
     private final Executor executor;
     private volatile CompletableFuture<Boolean> lastTurn = CompletableFuture.completedFuture(true);
 
-    FollowerAppends(RaftServer server, RaftGroupId group, TermVoteGuard guard, Executor executor) {
+    FollowerAppends(
+            RaftServer server, RaftGroupId group, TermVoteGuard guard, LogEvidence evidence, Executor executor) {
         this.server = server;
         this.group = group;
         this.guard = guard;
+        this.evidence = evidence;
         this.executor = executor;
     }
 
@@ -61,11 +65,20 @@ final class FollowerAppends {
 
     private CompletableFuture<AppendEntriesReplyProto> pass(AppendEntriesRequestProto request) {
         try {
+            if (isForThisMember(request.getServerRequest())) {
+                evidence.received(request, server.getDivision(group).getRaftLog());
+            }
             return server.appendEntriesAsync(CommitCeiling.of(request))
                     .thenApply(reply -> checked(reply, request.getLeaderTerm()));
         } catch (IOException | RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    /** An address that has been reused can receive appends for another member or another quorum. */
+    private boolean isForThisMember(RaftRpcRequestProto header) {
+        return header.getRaftGroupId().getId().equals(group.toByteString())
+                && header.getReplyId().equals(server.getId().toByteString());
     }
 
     /** Ratis checks the term before it appends, and may vote in between for a candidate that lacks these entries. */

@@ -1,5 +1,7 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.raft.Acknowledgement;
+import io.meshkit.raft.link.AcknowledgedIndex;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.raft.link.Links;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +17,28 @@ import org.jspecify.annotations.Nullable;
 /** Ratis's sender of the log to one follower, without unnecessary work. It is idle while a link replaces it. */
 final class LeanAppender extends GrpcLogAppender {
     private final FollowerLink link;
+    private final long term;
+
+    /** A commit index of this appender's term. One of a later term may cover entries that the follower never had. */
+    private volatile long committedInTerm;
 
     LeanAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower, @Nullable Links links) {
         super(server, state, follower);
         link = new FollowerLink(links, this);
+        term = server.getInfo().getCurrentTerm();
+    }
+
+    /** The last committed entry that the follower has acknowledged in this term, also after the term has ended. */
+    Acknowledgement acknowledged() {
+        observeCommit();
+        return new Acknowledgement(term, Math.min(getFollower().getMatchIndex(), committedInTerm));
+    }
+
+    private void observeCommit() {
+        long committed = getRaftLog().getLastCommittedIndex();
+        if (committed > committedInTerm && getServer().getInfo().getCurrentTerm() == term) {
+            committedInTerm = committed;
+        }
     }
 
     FollowerLink link() {
@@ -48,6 +68,7 @@ final class LeanAppender extends GrpcLogAppender {
     /** Ratis wakes every appender at each reply and each new commit index, and most of them find nothing to send. */
     @Override
     public void notifyLogAppender() {
+        observeCommit();
         if (link.isInUse()) {
             link.sendEntries();
         } else if (!isRunning() || shouldSendAppendEntries()) {
@@ -61,7 +82,7 @@ final class LeanAppender extends GrpcLogAppender {
         return hasAppendEntries() ? super.getWaitTimeMs() : getHeartbeatWaitTimeMs();
     }
 
-    /** The members' addresses and commit indexes are for replies to Ratis's own clients, of which there are none. */
+    /** Replaces the members' addresses and commit indexes, which are for Ratis's own clients, of which there are none. */
     @Override
     public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
             throws RaftLogIOException {
@@ -70,6 +91,9 @@ final class LeanAppender extends GrpcLogAppender {
             return null;
         }
         AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || link.isInUse());
-        return request == null ? null : request.toBuilder().clearCommitInfos().build();
+        return request == null
+                ? null
+                : AcknowledgedIndex.put(request.toBuilder(), acknowledged().index())
+                        .build();
     }
 }

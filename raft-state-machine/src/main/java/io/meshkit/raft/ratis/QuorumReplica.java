@@ -93,8 +93,12 @@ public final class QuorumReplica implements RatisReplica {
         LogPurge purge = new LogPurge(division.getRaftLog(), RatisSettings.directory(config), config.snapshots());
         core.stateMachine().attach(hold::coverable, purge::upTo, this::membership);
         core.standing().gate().attach(leadership::voters);
-        LongConsumer announcer =
-                core.standing().announcer(config.self(), parts.peers(), this::membership, this::lastHeldIndex);
+        LongConsumer announcer = core.standing()
+                .announcer(
+                        config.self(),
+                        parts.peers(),
+                        this::membership,
+                        (by, acknowledged) -> core.evidence().compare(by, acknowledged, division.getRaftLog()));
         core.stateMachine().onLeaderReady(() -> core.executor().execute(proposer::pump));
         SnapshotTrigger snapshots =
                 new SnapshotTrigger(core.progress(), config.snapshots(), this::flush, admin::createSnapshot);
@@ -220,24 +224,17 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public GreetingReply greeted(NodeId member, Incarnations starts) {
-        return new GreetingReply(core.standing().greeted(member, starts), acknowledgedBy(member));
+        Optional<String> objection = core.standing().greeted(member, starts, membership());
+        return new GreetingReply(objection, core.evidence().about(member), lostMajority());
     }
 
-    /** Only committed entries count, because a new leader may truncate the others. */
-    private long acknowledgedBy(NodeId member) {
-        // Read first: once this member has stopped leading, its commit index covers another leader's entries.
-        long committed = division.getRaftLog().getLastCommittedIndex();
-        return core.spreader().followers().stream()
-                .filter(follower -> follower.member().equals(member))
-                .mapToLong(follower -> Math.min(follower.matchIndex(), committed))
-                .reduce(0, Math::max);
+    @Override
+    public List<NodeId> membersWithoutData() {
+        return core.standing().withoutData().among(membership());
     }
 
-    /** The last entry that this member holds, in its log or in a snapshot that has replaced the log. */
-    private long lastHeldIndex() {
-        return Math.max(
-                division.getRaftLog().getNextIndex() - 1,
-                core.progress().applied().index());
+    private Optional<String> lostMajority() {
+        return core.standing().withoutData().lostMajority(membership());
     }
 
     @Override
@@ -247,7 +244,7 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public Optional<String> trouble() {
-        return core.progressWatch().trouble().or(core.standing()::trouble);
+        return core.progressWatch().trouble().or(this::lostMajority).or(core.standing()::trouble);
     }
 
     @Override

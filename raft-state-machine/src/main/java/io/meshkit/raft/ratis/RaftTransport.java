@@ -30,11 +30,16 @@ final class RaftTransport extends GrpcFactory implements AutoCloseable {
     private @Nullable Links links;
 
     RaftTransport(
-            ReplicaConfig config, RaftPort port, TermVoteGuard guard, CommitSpreader spreader, Executor executor) {
+            ReplicaConfig config,
+            RaftPort port,
+            TermVoteGuard guard,
+            CommitSpreader spreader,
+            LogEvidence evidence,
+            Executor executor) {
         super(new Parameters());
         this.port = port;
         this.spreader = spreader;
-        this.appends = server -> new FollowerAppends(server, RatisSettings.groupId(config), guard, executor);
+        this.appends = server -> new FollowerAppends(server, RatisSettings.groupId(config), guard, evidence, executor);
         if (config.tls().isPresent()) {
             GrpcTlsConfig tls = RatisSettings.mutualTls(config.tls().get());
             SslContext server = unresumed(GrpcUtil.buildSslContextForServer(tls));

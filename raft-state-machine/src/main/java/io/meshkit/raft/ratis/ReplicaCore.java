@@ -45,6 +45,7 @@ record ReplicaCore(
         LeaderSignal leaderSignal,
         LeaderStreams leaderStreams,
         CommitSpreader spreader,
+        LogEvidence evidence,
         StaleDirectoryCheck standing,
         ProgressWatch progressWatch,
         ExecutorService executor,
@@ -116,7 +117,8 @@ record ReplicaCore(
         ProgressWatch progressWatch = new ProgressWatch(progress, installer::isFetching, parts.fatal()::restart);
         RaftPort port = new RaftPort(guard, votes, leaderStreams, progressWatch::heard, standing(config));
         CommitSpreader spreader = new CommitSpreader();
-        RaftTransport transport = new RaftTransport(config, port, guard, spreader, executor);
+        LogEvidence evidence = new LogEvidence(standing, progress, spreader);
+        RaftTransport transport = new RaftTransport(config, port, guard, spreader, evidence, executor);
         opened.push(transport);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RatisSettings.peerId(config.self()))
@@ -140,6 +142,7 @@ record ReplicaCore(
                 leaderSignal,
                 leaderStreams,
                 spreader,
+                evidence,
                 standing,
                 progressWatch,
                 executor,

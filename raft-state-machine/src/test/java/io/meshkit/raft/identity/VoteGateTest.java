@@ -53,19 +53,22 @@ class VoteGateTest {
     void oldCopy_neverOpens() {
         VoteGate gate = gate(false);
         gate.known(SECOND);
-        assertThat(gate.stale()).isTrue();
-        assertThat(gate.stale()).isFalse();
+        assertThat(gate.stale(false)).isTrue();
+        assertThat(gate.stale(false)).isFalse();
         gate.known(THIRD);
         assertThat(gate.isOpen()).isFalse();
     }
 
     @Test
-    void objection_countsOnlyBeforeAMajorityHasWorkedWithTheDirectory() {
+    void lateObjection_countsOnlyIfTheHistoriesDoNotDiffer() {
         VoteGate gate = gate(false);
         gate.known(SECOND);
         nowMs = VoteGate.OBJECTION_MS + 1;
-        assertThat(gate.stale()).isFalse();
+        assertThat(gate.stale(false)).isFalse();
         assertThat(gate.isOpen()).isTrue();
+
+        assertThat(gate.stale(true)).isTrue();
+        assertThat(gate.isOpen()).isFalse();
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -78,37 +79,81 @@ class LostDataTest {
     }
 
     @Test
-    void copyOfARunningMember_isRecognizedByWhatItAcknowledged() throws Exception {
+    void copyOfARunningFollower_isRecognizedByAnAppendAndLosesNothing() throws Exception {
         try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
-            quorum.startAll();
-            quorum.put("a");
-            quorum.requireSameState();
-            NodeId copied = quorum.follower().self();
-            NodeId leader = quorum.leader().self();
-            NodeId lagging = quorum.all().stream()
-                    .map(RatisReplica::self)
-                    .filter(node -> !node.equals(copied) && !node.equals(leader))
-                    .findFirst()
-                    .orElseThrow();
-            copy(quorum.directory(copied), copy);
-            quorum.stop(lagging);
+            Roles roles = started(quorum);
+            copy(quorum.directory(roles.follower()), copy);
+            quorum.stop(roles.third());
             quorum.put("acknowledged");
-            quorum.stop(copied);
-            DurableFiles.deleteTree(quorum.directory(copied));
-            copy(copy, quorum.directory(copied));
+            rollBack(quorum, roles.follower());
 
-            quorum.start(copied);
-            Await.until("the old copy to be known", () -> !quorum.restarts.isEmpty());
-            assertThat(quorum.restarts.getFirst()).contains("old copy", "has acknowledged log entry");
-            quorum.stopAll();
-            assertThatThrownBy(() -> quorum.start(copied))
+            quorum.notGreeted.add(roles.leader());
+            quorum.start(roles.follower());
+            awaitRecognized(quorum);
+            quorum.notGreeted.clear();
+            quorum.stop(roles.leader());
+            quorum.start(roles.third());
+            assertThat(quorum.get(roles.follower()).trouble()).isPresent();
+            quorum.stop(roles.follower());
+            assertThatThrownBy(() -> quorum.start(roles.follower()))
                     .isInstanceOf(StartupException.class)
                     .hasMessageContaining("old copy");
 
-            quorum.start(lagging);
-            quorum.start(leader);
-            assertThat(quorum.read(quorum.get(lagging), "acknowledged")).isEqualTo(1);
+            quorum.start(roles.leader());
+            assertThat(quorum.read(quorum.get(roles.third()), "acknowledged")).isEqualTo(1);
             assertThat(quorum.fatals).isEmpty();
+        }
+    }
+
+    @Test
+    void copyOfARunningFollower_isRecognizedByAFormerLeader() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
+            Roles roles = started(quorum);
+            copy(quorum.directory(roles.follower()), copy);
+            quorum.stop(roles.third());
+            quorum.put("acknowledged");
+            rollBack(quorum, roles.follower());
+            Await.until(
+                    "the leader to step down", () -> !quorum.get(roles.leader()).isLeader());
+
+            quorum.start(roles.follower());
+
+            awaitRecognized(quorum);
+        }
+    }
+
+    @Test
+    void copyOfARunningLeader_isRecognizedByAFollower() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
+            Roles roles = started(quorum);
+            copy(quorum.directory(roles.leader()), copy);
+            quorum.stop(roles.third());
+            quorum.put("acknowledged");
+            quorum.requireSameState();
+            rollBack(quorum, roles.leader());
+
+            quorum.start(roles.leader());
+
+            awaitRecognized(quorum);
+        }
+    }
+
+    @Test
+    void lostMajority_isNamedByTheRemainingMember() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
+            Roles roles = started(quorum);
+            RatisReplica remaining = quorum.get(roles.leader());
+
+            assertThat(remaining.greeted(roles.follower(), Incarnations.none(0)).lostMajority())
+                    .isEmpty();
+            assertThat(remaining.membersWithoutData()).containsExactly(roles.follower());
+            assertThat(remaining.greeted(roles.third(), Incarnations.none(0)).lostMajority())
+                    .isEqualTo(remaining.trouble())
+                    .hasValueSatisfying(text -> assertThat(text).contains("2 of 3 members", "quorum recover"));
+
+            // Its disk was only not mounted.
+            remaining.greeted(roles.third(), Incarnations.read(quorum.directory(roles.third())));
+            assertThat(remaining.trouble()).isEmpty();
         }
     }
 
@@ -145,6 +190,33 @@ class LostDataTest {
             assertThat(quorum.fatals).isEmpty();
             assertThat(quorum.restarts).isEmpty();
         }
+    }
+
+    private record Roles(NodeId leader, NodeId follower, NodeId third) {}
+
+    private static Roles started(TestQuorum quorum) throws Exception {
+        quorum.startAll();
+        quorum.put("a");
+        quorum.requireSameState();
+        NodeId leader = quorum.leader().self();
+        List<NodeId> others = quorum.all().stream()
+                .map(RatisReplica::self)
+                .filter(node -> !node.equals(leader))
+                .toList();
+        others.forEach(other -> awaitKnown(quorum, leader, other));
+        return new Roles(leader, others.get(0), others.get(1));
+    }
+
+    private void rollBack(TestQuorum quorum, NodeId member) throws Exception {
+        quorum.rollbacks++;
+        quorum.stop(member);
+        DurableFiles.deleteTree(quorum.directory(member));
+        copy(copy, quorum.directory(member));
+    }
+
+    private static void awaitRecognized(TestQuorum quorum) {
+        Await.until("the old copy to be recognized", () -> !quorum.restarts.isEmpty());
+        assertThat(quorum.restarts.getFirst()).contains("old copy", "has acknowledged log entry");
     }
 
     private static void awaitKnown(TestQuorum quorum, NodeId by, NodeId member) {

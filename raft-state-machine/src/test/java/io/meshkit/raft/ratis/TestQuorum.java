@@ -85,11 +85,17 @@ public final class TestQuorum implements AutoCloseable {
     /** Why members asked to be started again. */
     final List<String> restarts = Collections.synchronizedList(new ArrayList<>());
 
+    /** Members that announcements of starts do not reach. */
+    final Set<NodeId> notGreeted = ConcurrentHashMap.newKeySet();
+
     /** Members that were notified of their removal. */
     final Set<NodeId> removed = ConcurrentHashMap.newKeySet();
 
     /** Checkpoints fetched, by who fetched. */
     final List<NodeId> fetches = Collections.synchronizedList(new ArrayList<>());
+
+    /** How often the test has taken acknowledged entries away from a member. */
+    int rollbacks;
 
     /** Of members that are started from now on. */
     RaftTimeouts timeouts = TIMEOUTS;
@@ -362,6 +368,10 @@ public final class TestQuorum implements AutoCloseable {
     @Override
     public void close() {
         stopAll();
+        // Every test with crashes, elections, snapshots or changes of members also checks for false alarms.
+        assertThat(restarts)
+                .filteredOn(why -> why.contains("has acknowledged log entry"))
+                .hasSizeLessThanOrEqualTo(rollbacks);
     }
 
     private final class DirectPeers implements PeerRpc {
@@ -392,7 +402,7 @@ public final class TestQuorum implements AutoCloseable {
         @Override
         public CompletableFuture<GreetingReply> greet(NodeId member, Incarnations starts, long timeoutMs) {
             RatisReplica replica = running.get(member);
-            return replica == null
+            return replica == null || notGreeted.contains(member)
                     ? CompletableFuture.failedFuture(new IOException(member + " does not answer"))
                     : CompletableFuture.completedFuture(replica.greeted(self, starts));
         }

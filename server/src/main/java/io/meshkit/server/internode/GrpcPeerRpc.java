@@ -27,6 +27,7 @@ import io.meshkit.internal.v1.ReadIndexRequest;
 import io.meshkit.internal.v1.ReadIndexResponse;
 import io.meshkit.internal.v1.ReturnRequest;
 import io.meshkit.internal.v1.ReturnResponse;
+import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
@@ -186,7 +187,8 @@ public final class GrpcPeerRpc
                         : CompletableFuture.failedFuture(failure))
                 .thenApply(said -> new GreetingReply(
                         Optional.of(said.getObjection()).filter(objection -> !objection.isEmpty()),
-                        said.getAcknowledgedIndex()));
+                        new Acknowledgement(said.getAcknowledgedTerm(), said.getAcknowledgedIndex()),
+                        Optional.of(said.getLostMajority()).filter(text -> !text.isEmpty())));
     }
 
     /** Whether the member runs an older version that does not have this call. */

@@ -67,7 +67,9 @@ public final class MemberNodeService extends MemberNodeServiceGrpc.MemberNodeSer
             GreetingReply reply = replica.greeted(NodeGate.CALLER.get(), starts);
             return GreetResponse.newBuilder()
                     .setObjection(reply.objection().orElse(""))
-                    .setAcknowledgedIndex(reply.acknowledgedIndex())
+                    .setAcknowledgedIndex(reply.acknowledged().index())
+                    .setAcknowledgedTerm(reply.acknowledged().term())
+                    .setLostMajority(reply.lostMajority().orElse(""))
                     .build();
         });
     }

@@ -16,6 +16,7 @@ import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.QuorumMember;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -85,19 +86,26 @@ public final class MemberReturn implements AutoCloseable {
         if (!LostData.isNew(config)) {
             return Optional.empty();
         }
-        return directory.others().stream()
-                .map(node -> calls.greet(node, Incarnations.none(0), ASK_MS)
-                        .thenApply(GreetingReply::objection)
-                        .exceptionally(failure -> Optional.empty()))
-                .toList()
-                .stream()
-                .flatMap(answer -> answer.join().stream())
+        return announceNoData().stream()
+                .flatMap(reply -> reply.objection().stream())
                 .findFirst()
                 .map(objection -> "its data directory " + config.directory() + " is empty, but others know it");
     }
 
+    /** Tells the others that this member runs without data; they report that in their status. */
+    private List<GreetingReply> announceNoData() {
+        return directory.others().stream()
+                .map(node -> calls.greet(node, Incarnations.none(0), ASK_MS)
+                        .exceptionally(failure -> GreetingReply.NO_OBJECTION))
+                .toList()
+                .stream()
+                .map(CompletableFuture::join)
+                .toList();
+    }
+
     private long takenOut() throws StartupException {
         long remindAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REMIND_MS);
+        boolean knewOfLostMajority = false;
         while (true) {
             try {
                 return step(0);
@@ -106,13 +114,22 @@ public final class MemberReturn implements AutoCloseable {
                     throw new StartupException(
                             String.valueOf(e.getMessage()), e.detail().getHint());
                 }
-                if (System.nanoTime() - remindAt > 0) {
+                Optional<String> lostMajority = announceNoData().stream()
+                        .flatMap(reply -> reply.lostMajority().stream())
+                        .findFirst();
+                boolean isDue = System.nanoTime() - remindAt > 0;
+                if (lostMajority.isPresent() && (isDue || !knewOfLostMajority)) {
+                    LOG.error("{} cannot rejoin: {}", self.getNode(), lostMajority.get());
+                } else if (isDue) {
                     LOG.warn(
                             "{} is still waiting for the other members to remove it and add it again: {}. If a majority"
                                     + " of the members has lost its data, waiting does not help: rebuild the quorum"
                                     + " with omnirelay quorum recover",
                             self.getNode(),
                             e.getMessage());
+                }
+                knewOfLostMajority = lostMajority.isPresent();
+                if (isDue) {
                     remindAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REMIND_MS);
                 }
             }

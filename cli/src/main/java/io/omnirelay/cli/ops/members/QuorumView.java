@@ -123,7 +123,7 @@ public record QuorumView(List<Seen> nodes, Set<String> removed) {
                 : (int) members.stream().filter(QuorumView::votes).count();
     }
 
-    private static boolean votes(QuorumMember member) {
+    static boolean votes(QuorumMember member) {
         return !member.getMembership().equals("listener");
     }
 

@@ -2,6 +2,7 @@ package io.omnirelay.cli.quorum.process;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ErrorDetail;
+import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.Seen;
 import io.omnirelay.cli.quorum.files.Layout;
@@ -25,10 +26,11 @@ public record SilentNodes(Layout layout, String up) {
             "A node that is running but does not answer may be starting: one that has lost its data fetches it first.";
 
     public QuorumView explain(QuorumView view) {
+        LostMembers lost = LostMembers.of(view);
         return new QuorumView(
                 view.nodes().stream()
                         .filter(seen -> !isKnownToBeRemoved(seen, view))
-                        .map(this::explain)
+                        .map(seen -> explain(seen, lost))
                         .toList(),
                 view.removed());
     }
@@ -38,12 +40,16 @@ public record SilentNodes(Layout layout, String up) {
         return seen.status() == null && view.members().isEmpty() && new NodeMarks(layout).isRemoved(seen.node());
     }
 
-    private Seen explain(Seen seen) {
+    private Seen explain(Seen seen, LostMembers lost) {
         ErrorDetail error = seen.error();
         if (error == null || !isSilence(error)) {
             return seen;
         }
         NodeProcess process = new NodeProcess(layout, seen.node());
+        if (lost.nodes().contains(seen.node())
+                && (!process.wasHere() || process.find().isPresent())) {
+            return seen.because(true, error, "; it is running, but has lost its data", lost.hint());
+        }
         if (!process.wasHere()) {
             return isLost(seen.node())
                     ? seen.because(false, error, "; its files are gone from " + layout.directory(), start())

@@ -3,6 +3,7 @@ package io.omnirelay.cli.quorum.process;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.omnirelay.cli.Installation;
+import io.omnirelay.cli.ops.members.LostMembers;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.ops.members.QuorumView.Seen;
@@ -71,7 +72,9 @@ public final class Startup {
                 view = poll.ask(ASK_LIMIT);
                 Outcome outcome = outcome(view);
                 waited = Duration.ofNanos(System.nanoTime() - startNanos);
-                if (outcome.complete() || outcome.settled()) {
+                if (outcome.complete()
+                        || outcome.settled()
+                        || LostMembers.of(view).isMajority()) {
                     return new Result(outcome, view, started(), waited);
                 }
                 if (waited.compareTo(limit) > 0) {

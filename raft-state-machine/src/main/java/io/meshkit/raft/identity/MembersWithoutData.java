@@ -1,0 +1,65 @@
+package io.meshkit.raft.identity;
+
+import io.meshkit.raft.Member;
+import io.meshkit.raft.Membership;
+import io.meshkit.raft.NodeId;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * The members that have recently reported that they have lost their data. Their ports are closed while they wait, so
+ * only the other members can tell an operator about them. Thread: any number.
+ */
+public final class MembersWithoutData {
+    /** A waiting member reports every few seconds; one that has been silent for this long may have been stopped. */
+    static final long SILENT_MS = 10_000;
+
+    private final LongSupplier nanoTime;
+    private final Map<NodeId, Long> reportedNanos = new ConcurrentHashMap<>();
+
+    MembersWithoutData(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+    }
+
+    /** Returns whether this is news. */
+    boolean add(NodeId member) {
+        boolean isNews = !contains(member);
+        reportedNanos.put(member, nanoTime.getAsLong());
+        return isNews;
+    }
+
+    void remove(NodeId member) {
+        reportedNanos.remove(member);
+    }
+
+    private boolean contains(NodeId member) {
+        Long reported = reportedNanos.get(member);
+        return reported != null && nanoTime.getAsLong() - reported < TimeUnit.MILLISECONDS.toNanos(SILENT_MS);
+    }
+
+    public List<NodeId> among(Membership membership) {
+        return membership.members().stream()
+                .map(Member::id)
+                .filter(this::contains)
+                .toList();
+    }
+
+    /** Names the voters without data and the recovery, if the other voters are no majority. */
+    public Optional<String> lostMajority(Membership membership) {
+        List<Member> voters = membership.voters();
+        List<NodeId> lost =
+                voters.stream().map(Member::id).filter(this::contains).toList();
+        if (lost.isEmpty() || voters.size() - lost.size() > voters.size() / 2) {
+            return Optional.empty();
+        }
+        return Optional.of(lost.size() + " of " + voters.size() + " members have lost their data ("
+                + lost.stream().map(NodeId::value).collect(Collectors.joining(", "))
+                + "), so the quorum cannot recover by itself; rebuild it from a remaining member"
+                + " or a backup with omnirelay quorum recover");
+    }
+}

@@ -1,0 +1,67 @@
+package io.meshkit.raft.ratis;
+
+import io.meshkit.domain.LogPosition;
+import io.meshkit.raft.Acknowledgement;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Progress;
+import io.meshkit.raft.identity.StaleDirectoryCheck;
+import io.meshkit.raft.link.AcknowledgedIndex;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows from appends which committed entries the members have stored, and compares this member's log with what others
+ * know about it. This reveals a copy of a running member's directory (ADR-0025). Thread: any number.
+ */
+final class LogEvidence {
+    private final StaleDirectoryCheck check;
+    private final Progress progress;
+    private final CommitSpreader spreader;
+
+    /** Ratis commits an entry on the leader only when it is on the leader's own disk. */
+    private final Map<ByteString, Acknowledgement> committedByLeaders = new ConcurrentHashMap<>();
+
+    LogEvidence(StaleDirectoryCheck check, Progress progress, CommitSpreader spreader) {
+        this.check = check;
+        this.progress = progress;
+        this.spreader = spreader;
+    }
+
+    /** The last committed entry that the member is known to have stored, as a follower or as a leader. */
+    Acknowledgement about(NodeId member) {
+        return spreader.acknowledgedBy(member)
+                .max(committedByLeaders.getOrDefault(ByteString.copyFromUtf8(member.value()), Acknowledgement.NONE));
+    }
+
+    /** Called with each append before Ratis processes it. */
+    void received(AppendEntriesRequestProto append, RaftLog log) {
+        ByteString leader = append.getServerRequest().getRequestorId();
+        committedByLeaders.merge(
+                leader, new Acknowledgement(append.getLeaderTerm(), append.getLeaderCommit()), Acknowledgement::max);
+        long index = AcknowledgedIndex.of(append);
+        if (index > 0) {
+            compare(new NodeId(leader.toStringUtf8()), new Acknowledgement(append.getLeaderTerm(), index), log);
+        }
+    }
+
+    /** Takes this member's vote away if its log ends below what the other member knows it to have stored. */
+    void compare(NodeId by, Acknowledgement acknowledged, RaftLog log) {
+        check.requireEntries(by, acknowledged, () -> end(log));
+    }
+
+    /** The last entry that this member holds, in its log or in a snapshot that has replaced the log. */
+    private LogPosition end(RaftLog log) {
+        // In this order, because installing a snapshot raises the snapshot index before it empties the log.
+        @Nullable TermIndex last = log.getLastEntryTermIndex();
+        long snapshotIndex = log.getSnapshotIndex();
+        LogPosition applied = progress.applied();
+        return new LogPosition(
+                Math.max(applied.term(), last == null ? 0 : last.getTerm()),
+                Math.max(Math.max(applied.index(), snapshotIndex), last == null ? -1 : last.getIndex()));
+    }
+}
