@@ -79,18 +79,39 @@ class LostDataTest {
     }
 
     @Test
-    void copyOfARunningFollower_isRecognizedByAnAppendAndLosesNothing() throws Exception {
+    void copyOfARunningFollower_isRecognizedByAnAppend() throws Exception {
+        try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
+            Roles roles = started(quorum);
+            copy(quorum.directory(roles.follower()), copy);
+            // The third member stays, so that the leader keeps its majority and goes on sending appends.
+            quorum.put("acknowledged");
+            RatisReplica leader = quorum.get(roles.leader());
+            long index = leader.status().committedIndex();
+            Await.until(
+                    "the followers to acknowledge the entry",
+                    () -> leader.followers().stream().allMatch(follower -> follower.matchIndex() >= index));
+            rollBack(quorum, roles.follower());
+
+            quorum.notGreeted.add(roles.leader());
+            quorum.start(roles.follower());
+
+            awaitRecognized(quorum);
+        }
+    }
+
+    @Test
+    void copyOfARunningFollower_isRecognizedByAFormerLeaderAndLosesNothing() throws Exception {
         try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
             Roles roles = started(quorum);
             copy(quorum.directory(roles.follower()), copy);
             quorum.stop(roles.third());
             quorum.put("acknowledged");
             rollBack(quorum, roles.follower());
+            Await.until(
+                    "the leader to step down", () -> !quorum.get(roles.leader()).isLeader());
 
-            quorum.notGreeted.add(roles.leader());
             quorum.start(roles.follower());
             awaitRecognized(quorum);
-            quorum.notGreeted.clear();
             quorum.stop(roles.leader());
             quorum.start(roles.third());
             assertThat(quorum.get(roles.follower()).trouble()).isPresent();
@@ -102,23 +123,6 @@ class LostDataTest {
             quorum.start(roles.leader());
             assertThat(quorum.read(quorum.get(roles.third()), "acknowledged")).isEqualTo(1);
             assertThat(quorum.fatals).isEmpty();
-        }
-    }
-
-    @Test
-    void copyOfARunningFollower_isRecognizedByAFormerLeader() throws Exception {
-        try (TestQuorum quorum = new TestQuorum(root, 3, SNAPSHOTS)) {
-            Roles roles = started(quorum);
-            copy(quorum.directory(roles.follower()), copy);
-            quorum.stop(roles.third());
-            quorum.put("acknowledged");
-            rollBack(quorum, roles.follower());
-            Await.until(
-                    "the leader to step down", () -> !quorum.get(roles.leader()).isLeader());
-
-            quorum.start(roles.follower());
-
-            awaitRecognized(quorum);
         }
     }
 
