@@ -88,6 +88,7 @@ final class Ageing {
             }
             reconnectClients();
         }
+        loseDisk("node-7");
         assertThat(members).containsOnlyKeys("node-7", "node-8", "node-9");
         assertThat(ok("quorum ca status").lines().skip(1))
                 .as("one CA of each kind on each member, and none of the first generation")
@@ -173,20 +174,27 @@ final class Ageing {
                 + " --base-port " + port);
         start(node, machine.resolve(node));
         eventually("quorum members add " + node + " --host " + host + " --base-port " + port);
-        refreshContexts();
         eventually("quorum transfer-leadership " + node);
         ok("quorum members remove " + former + " --yes");
         assertThat(Objects.requireNonNull(members.remove(former)).process().awaitEnd(Duration.ofMinutes(2)))
                 .as("%s stops", former)
                 .isTrue();
-        refreshContexts();
-    }
-
-    private void refreshContexts() throws Exception {
+        assertThat(run("doctor").out()).contains("omnirelay context refresh");
+        assertThat(ok("quorum hash")).contains(node).doesNotContain(former);
         for (AgeingClient client : clients) {
             ok("context refresh --context " + client.context());
-            client.reopen();
+            client.awaitKnows(node);
         }
+    }
+
+    /** Every other member in its server.yaml has been replaced. */
+    private void loseDisk(String node) throws Exception {
+        Node member = Objects.requireNonNull(members.get(node));
+        member.process().kill();
+        Files.move(member.directory().resolve("data"), directory.resolve("lost"));
+        start(node, member.directory());
+        eventually("quorum transfer-leadership " + node);
+        reconnectClients();
     }
 
     /** Repeats the command, and does what it asks for whenever it pauses. */

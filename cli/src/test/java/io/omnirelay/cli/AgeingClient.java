@@ -21,7 +21,7 @@ final class AgeingClient implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(200);
 
     private final Path context;
-    private MeshKitClient client;
+    private final MeshKitClient client;
     private final Queue<String> failures = new ConcurrentLinkedQueue<>();
     private final AtomicInteger calls = new AtomicInteger();
     private final Thread thread = Thread.ofPlatform().daemon().unstarted(this::run);
@@ -67,10 +67,12 @@ final class AgeingClient implements AutoCloseable {
                 RegisterPeerRequest.newBuilder().setPeer(peer).build());
     }
 
-    /** Makes the next calls use the endpoints that client.yaml has now. */
-    synchronized void reopen() {
-        client.close();
-        client = MeshKitClient.open(ClientContext.load(context));
+    /** The client is never opened again, so it has to learn of new members from the quorum. */
+    void awaitKnows(String member) {
+        Await.until(
+                context + " learns of " + member,
+                () -> client.endpoints().stream()
+                        .anyMatch(endpoint -> endpoint.node().equals(member)));
     }
 
     /** Makes the next calls use the current files, in new TLS handshakes. */

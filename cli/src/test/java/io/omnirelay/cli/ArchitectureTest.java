@@ -137,6 +137,8 @@ class ArchitectureTest {
                                     "io.meshkit.client..",
                                     "io.meshkit.process",
                                     "io.meshkit.report",
+                                    // It makes the certificates of etcd with TLS.
+                                    "io.omnirelay.pki",
                                     "io.omnirelay.transport..",
                                     "io.meshkit.storage..",
                                     "io.meshkit.domain.."))));

@@ -86,7 +86,7 @@ final class Calls implements CallContext {
         });
     }
 
-    /** Before the first call. @param open makes the channel to a node of another region */
+    /** Before the first call. @param open makes the channel to a node that the client learns of */
     void to(List<NodeChannel> nodes, Function<Endpoint, NodeChannel> open) {
         regions = new Regions(new NodeRouter(nodes), followPrimary ? open : null, permits::drain);
     }
@@ -101,7 +101,7 @@ final class Calls implements CallContext {
         if (closed) {
             return CompletableFuture.failedFuture(new IllegalStateException("the client is closed"));
         }
-        if (regions.home().nodes().isEmpty()) {
+        if (isFake()) {
             return CompletableFuture.failedFuture(Fake.unanswered(method.getBareMethodName()));
         }
         MethodTraits verb = traits(method);
@@ -119,6 +119,11 @@ final class Calls implements CallContext {
             });
         }
         return task(method, verb, request, settings, own).start();
+    }
+
+    /** Whether the client is a test's fake, which has no nodes. */
+    boolean isFake() {
+        return regions.home().nodes().isEmpty();
     }
 
     private <Q extends Message, R extends Message> CallTask<Q, R> task(

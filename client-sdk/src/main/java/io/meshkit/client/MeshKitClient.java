@@ -43,7 +43,6 @@ import java.util.function.Function;
 public class MeshKitClient implements AutoCloseable {
     private static final long KEEPER_MS = 50;
 
-    private final List<Endpoint> endpoints;
     private final CallSettings settings;
     private final TransportMode transport;
     private final DowngradeLog downgrades;
@@ -64,7 +63,6 @@ public class MeshKitClient implements AutoCloseable {
      */
     protected MeshKitClient() {
         this(
-                List.of(),
                 CallSettings.DEFAULT,
                 TransportMode.AUTO,
                 new DowngradeLog(List.of()),
@@ -73,13 +71,7 @@ public class MeshKitClient implements AutoCloseable {
     }
 
     private MeshKitClient(
-            List<Endpoint> endpoints,
-            CallSettings settings,
-            TransportMode transport,
-            DowngradeLog downgrades,
-            Callbacks callbacks,
-            Calls calls) {
-        this.endpoints = endpoints;
+            CallSettings settings, TransportMode transport, DowngradeLog downgrades, Callbacks callbacks, Calls calls) {
         this.settings = settings;
         this.transport = transport;
         this.downgrades = downgrades;
@@ -105,7 +97,7 @@ public class MeshKitClient implements AutoCloseable {
             DowngradeLog downgrades,
             Callbacks callbacks,
             Calls calls) {
-        this(endpoints, settings, transport, downgrades, callbacks, calls);
+        this(settings, transport, downgrades, callbacks, calls);
         List<NodeChannel> nodes = new ArrayList<>();
         SharedTls tls = new SharedTls(NodeChannel.tls(security));
         Function<Endpoint, NodeChannel> open =
@@ -238,7 +230,7 @@ public class MeshKitClient implements AutoCloseable {
 
     /** As {@link #watch(Message, WatchListener)}, with settings of its own. */
     public Watch watch(Message request, WatchSettings settings, WatchListener listener) {
-        if (endpoints.isEmpty()) {
+        if (calls.isFake()) {
             throw Fake.unanswered("watch");
         }
         return watches.start(calls, request, settings, listener);
@@ -267,7 +259,7 @@ public class MeshKitClient implements AutoCloseable {
 
     /** As {@link #own(String, ShardHandler)}, with options of its own. */
     public ShardOwner own(String namespace, ShardHandler handler, ShardOwnerOptions options) {
-        if (endpoints.isEmpty()) {
+        if (calls.isFake()) {
             throw Fake.unanswered("own");
         }
         return ownership.own(namespace, handler, options);
@@ -287,7 +279,7 @@ public class MeshKitClient implements AutoCloseable {
      * the client.
      */
     public ShardRouter router(String namespace) {
-        if (endpoints.isEmpty()) {
+        if (calls.isFake()) {
             throw Fake.unanswered("router");
         }
         return ownership.router(namespace);
@@ -326,8 +318,11 @@ public class MeshKitClient implements AutoCloseable {
         return settings;
     }
 
+    /** The endpoints that the client was given, or the members that it has learned of since. */
     public List<Endpoint> endpoints() {
-        return endpoints;
+        return calls.regions().home().nodes().stream()
+                .map(NodeChannel::endpoint)
+                .toList();
     }
 
     /** The endpoint that the client believes to be the leader; this may be out of date. */

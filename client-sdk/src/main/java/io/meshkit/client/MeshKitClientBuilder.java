@@ -96,7 +96,7 @@ public final class MeshKitClientBuilder {
 
     /**
      * Whether calls and watches go on in the primary region, if the quorum replicates with others. Default: true. With false
-     * the client talks to its endpoints only, and does not ask about regions.
+     * the client talks to its endpoints only: it asks neither about regions nor about new members of the quorum.
      */
     public MeshKitClientBuilder followPrimary(boolean followPrimary) {
         this.followPrimary = followPrimary;

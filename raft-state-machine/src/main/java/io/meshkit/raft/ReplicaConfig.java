@@ -239,7 +239,11 @@ public record ReplicaConfig(
 
     /** Ratis's log, term and vote. */
     public Path raftDirectory() {
-        return directory.resolve("raft");
+        return raftDirectory(directory);
+    }
+
+    public static Path raftDirectory(Path dataDirectory) {
+        return dataDirectory.resolve("raft");
     }
 
     /** The live store; outside Ratis's directory, which Ratis may clear. */

@@ -18,7 +18,7 @@ public record EveryNode(GlobalOptions global, Streams streams) {
             MethodDescriptor<Q, R> method, Q request, Consumer<List<R>> show) {
         int exitCode = 0;
         List<R> answers = new ArrayList<>();
-        try (Session session = Session.ofOneRegion(global, streams)) {
+        try (Session session = Session.ofOneRegion(global, streams).withCurrentMembers()) {
             if (global.node() != null) {
                 show.accept(List.of(session.call(method, request)));
                 return 0;

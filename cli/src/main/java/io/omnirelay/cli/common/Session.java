@@ -31,6 +31,7 @@ public final class Session implements AutoCloseable {
     private final Streams streams;
     private final CallSettings settings;
     private final ClientContext context;
+    private final boolean followsPrimary;
     private final MeshKitClient client;
     private final RegistryClock clock;
 
@@ -44,6 +45,7 @@ public final class Session implements AutoCloseable {
         this.streams = streams;
         this.settings = settings;
         this.context = context;
+        this.followsPrimary = followsPrimary;
         this.client = connect(global, streams, settings, context, followsPrimary);
         this.clock = new RegistryClock(this, streams);
     }
@@ -87,7 +89,35 @@ public final class Session implements AutoCloseable {
             Quiet.CONTEXT.setLevel(Level.OFF);
             streams.err().println("note: " + which);
         });
-        return new Session(global, streams, settings, context, followsPrimary);
+        Session session = new Session(global, streams, settings, context, followsPrimary);
+        boolean unknownNode = settings.node() != null
+                && context.endpoints().stream()
+                        .noneMatch(endpoint -> endpoint.node().equals(settings.node()));
+        return unknownNode ? session.withCurrentMembers() : session;
+    }
+
+    /**
+     * For commands that call every member. If client.yaml names a former member, or lacks the one that {@code --node}
+     * names, this closes the session and returns one with the current members. Otherwise the file may name only some
+     * members on purpose, so the others are left out, with a note.
+     */
+    public Session withCurrentMembers() {
+        List<Endpoint> known = context.endpoints();
+        List<Endpoint> members = CurrentMembers.ask(client);
+        List<String> lacking = CurrentMembers.lacking(known, members);
+        boolean stale = CurrentMembers.areStale(known, members);
+        if (!stale && (lacking.isEmpty() || !CurrentMembers.areDirect(known, members))) {
+            return this;
+        }
+        streams.err()
+                .println("note: client.yaml "
+                        + (stale ? "names a former member" : "does not name " + String.join(", ", lacking))
+                        + ". Update it with: omnirelay context refresh");
+        if (!stale && (settings.node() == null || !lacking.contains(settings.node()))) {
+            return this;
+        }
+        close();
+        return new Session(global, streams, settings, contextAt(members), followsPrimary);
     }
 
     /** Silences SDK logs of what the command reports itself; held here, as unreferenced loggers are forgotten. */

@@ -4,9 +4,6 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.meshkit.v1.ListQuorumMembersRequest;
-import io.meshkit.v1.QuorumMember;
-import io.meshkit.v1.QuorumServiceGrpc;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
@@ -158,12 +155,8 @@ public final class ContextCommand {
             throws IOException {
         try (Session session = Session.ofOneRegion(global, streams)) {
             Path file = ContextResolver.of(global.context(), streams).readable().toRealPath();
-            List<QuorumMember> members = session.call(
-                            QuorumServiceGrpc.getListQuorumMembersMethod(),
-                            ListQuorumMembersRequest.getDefaultInstance())
-                    .getMembersList();
             ClientContext former = Session.load(file);
-            ClientContext current = EndpointRefresh.of(former, members, force);
+            ClientContext current = EndpointRefresh.of(former, EndpointRefresh.members(session), force);
             boolean changed = !current.equals(former);
             if (changed) {
                 Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);

@@ -4,7 +4,10 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
-import io.meshkit.v1.QuorumMember;
+import io.meshkit.v1.ListQuorumMembersRequest;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.omnirelay.cli.common.CurrentMembers;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.members.Addresses;
 import java.util.List;
 import java.util.Set;
@@ -14,17 +17,15 @@ final class EndpointRefresh {
     private EndpointRefresh() {}
 
     /**
+     * @param endpoints those of the members
      * @param force whether to replace endpoints of which none is a member's own address
      * @return the same context if it already names exactly the members
      */
-    static ClientContext of(ClientContext context, List<QuorumMember> members, boolean force) {
-        List<Endpoint> endpoints = members.stream().map(Addresses::endpointOf).toList();
+    static ClientContext of(ClientContext context, List<Endpoint> endpoints, boolean force) {
         if (Set.copyOf(endpoints).equals(Set.copyOf(context.endpoints()))) {
             return context;
         }
-        if (!force
-                && context.endpoints().stream()
-                        .noneMatch(known -> endpoints.stream().anyMatch(member -> isSameAddress(known, member)))) {
+        if (!force && !CurrentMembers.areDirect(context.endpoints(), endpoints)) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
                     "no endpoint of this context is the address of a member, so it may go through a load balancer or a proxy",
@@ -41,7 +42,17 @@ final class EndpointRefresh {
                 context.transport());
     }
 
-    private static boolean isSameAddress(Endpoint one, Endpoint other) {
-        return one.host().equalsIgnoreCase(other.host()) && one.httpsPort() == other.httpsPort();
+    /** Servers of earlier versions name their members only to those who may observe the quorum. */
+    static List<Endpoint> members(Session session) {
+        List<Endpoint> members = CurrentMembers.ask(session.client());
+        if (!members.isEmpty()) {
+            return members;
+        }
+        return session
+                .call(QuorumServiceGrpc.getListQuorumMembersMethod(), ListQuorumMembersRequest.getDefaultInstance())
+                .getMembersList()
+                .stream()
+                .map(Addresses::endpointOf)
+                .toList();
     }
 }

@@ -6,6 +6,7 @@ import java.util.Locale;
 public enum Check {
     MAJORITY("Without a majority of the members, nothing can be changed or read."),
     MEMBER("Each member that is down reduces the number of further failures that the quorum survives."),
+    ADDRESSES("Members, clients and other regions lose the quorum if they know only former addresses."),
     VOTE("A member without a vote does not help when others fail."),
     LAG("A member that is behind answers late and cannot take over."),
     VERSION("Members should run different versions only during an upgrade."),

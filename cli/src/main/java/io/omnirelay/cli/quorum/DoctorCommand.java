@@ -12,9 +12,11 @@ import io.meshkit.v1.GetReplicationStatusResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.WhoAmIRequest;
 import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.CurrentMembers;
 import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.doctor.AddressChecks;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.Finding;
@@ -163,7 +165,9 @@ public final class DoctorCommand implements Callable<Integer> {
                             (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
             udp(session, view);
             if (view.serves()) {
-                regions(session);
+                List<Endpoint> members = CurrentMembers.ask(session.client());
+                AddressChecks.ofContext(session.context().endpoints(), members).ifPresent(findings::add);
+                regions(session, members);
                 leftPeers(session);
                 issuers(session);
             }
@@ -171,7 +175,7 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    private void regions(Session session) {
+    private void regions(Session session, List<Endpoint> members) {
         GetReplicationStatusResponse status;
         try {
             status = Regions.status(session);
@@ -186,6 +190,9 @@ public final class DoctorCommand implements Callable<Integer> {
         if (region.isEmpty()) {
             return;
         }
+        status.getOwn().getReplication().getRegionsList().stream()
+                .filter(known -> known.getName().equals(region))
+                .forEach(own -> AddressChecks.ofRegion(own, members).ifPresent(findings::add));
         List<String> warnings = Regions.warnings(status);
         warnings.forEach(warning -> findings.add(Check.REPLICATION
                 .warning(region, warning, "see all regions")

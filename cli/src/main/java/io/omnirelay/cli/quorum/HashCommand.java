@@ -59,7 +59,7 @@ final class HashCommand implements Callable<Integer> {
     public Integer call() {
         Streams streams = quorum.streams();
         Format format = quorum.global().format();
-        try (Session session = quorum.session()) {
+        try (Session session = quorum.session().withCurrentMembers()) {
             if (quorum.global().node() != null && format != Format.TABLE) {
                 GetStateHashResponse hash = session.call(
                         QuorumServiceGrpc.getGetStateHashMethod(), GetStateHashRequest.getDefaultInstance());

@@ -6,22 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.TransportMode;
-import io.meshkit.v1.QuorumMember;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class EndpointRefreshTest {
-    private static final List<QuorumMember> MEMBERS = List.of(member("b"), member("c"));
-
-    private static QuorumMember member(String name) {
-        return QuorumMember.newBuilder()
-                .setNode(name)
-                .setHttpsAddress(name + ".test:8443")
-                .setGrpcAddress(name + ".test:8444")
-                .build();
-    }
+    private static final List<Endpoint> MEMBERS = context("b", "c").endpoints();
 
     private static ClientContext context(String... names) {
         List<Endpoint> endpoints = Stream.of(names)

@@ -1,16 +1,29 @@
 package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.Member;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports members whose configured Raft address has no effect, because the stored membership overrides it. */
-final class ChangedAddresses {
+/** Reports members whose configured addresses have no effect, because the stored membership overrides them. */
+public final class ChangedAddresses {
     private static final Logger LOG = LoggerFactory.getLogger(ChangedAddresses.class);
 
     private ChangedAddresses() {}
+
+    /** Compares with a data directory, which may be in use. The result is empty if it stores no members yet. */
+    public static List<String> in(Path dataDirectory, UUID clusterId, List<Member> configured) throws IOException {
+        return ConfigurationRow.inFile(RatisSettings.directory(dataDirectory, clusterId))
+                .map(entry -> RatisPeers.membership(LogProtoUtils.toRaftConfiguration(entry)))
+                .map(stored -> describe(configured, stored.members()))
+                .orElse(List.of());
+    }
 
     static void warn(List<Member> configured, List<Member> stored) {
         describe(configured, stored).forEach(LOG::warn);
@@ -20,15 +33,31 @@ final class ChangedAddresses {
     static List<String> describe(List<Member> configured, List<Member> stored) {
         List<String> differences = new ArrayList<>();
         for (Member member : configured) {
-            for (Member known : stored) {
-                if (known.id().equals(member.id()) && !known.address().equalsIgnoreCase(member.address())) {
-                    differences.add("member " + member.id().value() + " is configured at " + member.address()
-                            + " but stored at " + known.address() + ", and the stored address is used. Put the stored"
-                            + " address back in server.yaml. To move a member, add a new member at the new address"
-                            + " and remove the old one");
-                }
-            }
+            stored.stream()
+                    .filter(known -> known.id().equals(member.id()))
+                    .flatMap(known -> firstDifference(member, known).stream())
+                    .forEach(
+                            difference -> differences.add(
+                                    "members: " + member.id().value() + difference
+                                            + ", and the stored address is used. Put it back in server.yaml. To move one member, replace"
+                                            + " it with a new one; to move the whole quorum, run omnirelay quorum recover --host"));
         }
         return differences;
+    }
+
+    private static Optional<String> firstDifference(Member member, Member known) {
+        return difference("Raft", member.address(), known.address())
+                .or(() -> difference(
+                        "HTTPS", member.addresses().https(), known.addresses().https()))
+                .or(() -> difference(
+                        "gRPC", member.addresses().grpc(), known.addresses().grpc()))
+                .or(() -> difference(
+                        "node", member.addresses().node(), known.addresses().node()));
+    }
+
+    private static Optional<String> difference(String port, String configured, String stored) {
+        return stored.isEmpty() || stored.equalsIgnoreCase(configured)
+                ? Optional.empty()
+                : Optional.of("'s " + port + " port is configured at " + configured + " but stored at " + stored);
     }
 }

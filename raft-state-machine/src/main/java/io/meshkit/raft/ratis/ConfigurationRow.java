@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -65,7 +66,7 @@ final class ConfigurationRow {
             return;
         }
         long stored = LogEntryProto.parseFrom(row).getIndex();
-        long known = indexIn(directory.resolve(FILE));
+        long known = inFile(directory).map(LogEntryProto::getIndex).orElse(-1L);
         // Beyond the store's position, the log has the entry, or it never reached this member.
         if (known < stored || known > applied.index()) {
             LOG.info("the members as of index {} come from the store; Ratis's file had those of {}", stored, known);
@@ -78,17 +79,18 @@ final class ConfigurationRow {
         batch.delete(AppliedRow.TABLE, KEY);
     }
 
-    /** The log index of the file's configuration; -1 if there is no readable file. */
-    private static long indexIn(Path file) throws IOException {
+    /** The configuration in Ratis's file in that directory; empty if there is no readable file. */
+    static Optional<LogEntryProto> inFile(Path directory) throws IOException {
+        Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
-            return -1;
+            return Optional.empty();
         }
         try {
-            LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(file));
-            return entry.hasConfigurationEntry() ? entry.getIndex() : -1;
+            return Optional.of(LogEntryProto.parseFrom(Files.readAllBytes(file)))
+                    .filter(LogEntryProto::hasConfigurationEntry);
         } catch (InvalidProtocolBufferException e) {
             LOG.warn("{} cannot be read", file, e);
-            return -1;
+            return Optional.empty();
         }
     }
 }

@@ -9,6 +9,7 @@ import io.meshkit.raft.identity.DataDirectory;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
@@ -114,7 +115,13 @@ final class RatisSettings {
 
     /** Where Ratis keeps the log, the vote and the members. */
     static Path directory(ReplicaConfig config) {
-        return config.raftDirectory().resolve(config.clusterId().toString()).resolve("current");
+        return directory(config.directory(), config.clusterId());
+    }
+
+    static Path directory(Path dataDirectory, UUID clusterId) {
+        return ReplicaConfig.raftDirectory(dataDirectory)
+                .resolve(clusterId.toString())
+                .resolve("current");
     }
 
     private static void snapshots(RaftProperties properties) {

@@ -3,6 +3,7 @@ package io.meshkit.raft.ratis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.raft.Member;
+import io.meshkit.raft.MemberAddresses;
 import io.meshkit.raft.NodeId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -24,6 +25,18 @@ class ChangedAddressesTest {
                         List.of(member("node-1", "a", 1), member("node-2", "B", 1)),
                         List.of(member("node-2", "b", 1), member("node-3", "c", 1))))
                 .isEmpty();
+    }
+
+    @Test
+    void changedClientPort_isReported() {
+        assertThat(ChangedAddresses.describe(List.of(withHttps("a:443")), List.of(withHttps("a:9440"))))
+                .singleElement()
+                .asString()
+                .contains("HTTPS port is configured at a:443 but stored at a:9440");
+    }
+
+    private static Member withHttps(String address) {
+        return new Member(new NodeId("node-1"), "a", 1, Member.Role.VOTER, new MemberAddresses(address, "a:2", "a:3"));
     }
 
     private static Member member(String id, String host, int port) {

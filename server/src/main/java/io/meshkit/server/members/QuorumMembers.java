@@ -6,8 +6,11 @@ import io.meshkit.raft.Member;
 import io.meshkit.raft.MemberAddresses;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.QuorumMember;
 import io.meshkit.v1.QuorumMemberRecord;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,10 +43,9 @@ public final class QuorumMembers {
         address("httpsAddress", member.getHttpsAddress());
         address("grpcAddress", member.getGrpcAddress());
         address("nodeAddress", member.getNodeAddress());
-        String host = raft.group(1);
         return new Member(
                 new NodeId(member.getNode()),
-                host.startsWith("[") ? host.substring(1, host.length() - 1) : host,
+                host(raft),
                 Integer.parseInt(raft.group(2)),
                 member.getMembership().equals("listener") ? Member.Role.LISTENER : Member.Role.VOTER,
                 new MemberAddresses(member.getHttpsAddress(), member.getGrpcAddress(), member.getNodeAddress()));
@@ -68,6 +70,30 @@ public final class QuorumMembers {
                 .setRaftAddress(member.address())
                 .setNodeAddress(member.addresses().node())
                 .build();
+    }
+
+    /** Where clients reach the members; empty if that is not known for all of them. */
+    public static List<NodeAddress> clientAddresses(List<Member> members) {
+        List<NodeAddress> addresses = new ArrayList<>();
+        for (Member member : members) {
+            Matcher https = ADDRESS.matcher(member.addresses().https());
+            Matcher grpc = ADDRESS.matcher(member.addresses().grpc());
+            if (!https.matches() || !grpc.matches()) {
+                return List.of();
+            }
+            addresses.add(NodeAddress.newBuilder()
+                    .setNode(member.id().value())
+                    .setHost(host(grpc))
+                    .setHttpsPort(Integer.parseInt(https.group(2)))
+                    .setGrpcPort(Integer.parseInt(grpc.group(2)))
+                    .build());
+        }
+        return addresses;
+    }
+
+    private static String host(Matcher address) {
+        String host = address.group(1);
+        return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
     static QuorumMemberRecord toRecord(Member member, QuorumMemberRecord.State state) {

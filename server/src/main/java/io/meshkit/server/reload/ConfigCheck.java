@@ -1,8 +1,10 @@
 package io.meshkit.server.reload;
 
+import io.meshkit.raft.ratis.ChangedAddresses;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.members.QuorumMembers;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.DatagramSocket;
@@ -36,7 +38,20 @@ public final class ConfigCheck {
         }
         out.println("The configuration can be used.");
         loaded.values().warnings().forEach(warning -> out.println("  warning: " + warning));
+        changedAddresses(config, notices).forEach(warning -> out.println("  warning: " + warning));
         notices.forEach(notice -> out.println("  note: " + notice));
+    }
+
+    private static List<String> changedAddresses(ServerConfig config, List<String> notices) {
+        try {
+            return ChangedAddresses.in(
+                    config.dataDirectory(),
+                    config.clusterId(),
+                    config.members().stream().map(QuorumMembers::of).toList());
+        } catch (IOException e) {
+            notices.add("members: not compared with the stored members, which cannot be read: " + e);
+            return List.of();
+        }
     }
 
     /** A port in use is no problem: the node itself may be running. */

@@ -9,9 +9,11 @@ import io.meshkit.domain.records.CertificateKind;
 import io.meshkit.domain.replication.RegionStates;
 import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.validation.Times;
+import io.meshkit.raft.Membership;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.members.QuorumMembers;
 import io.meshkit.server.verbs.Minting;
 import io.meshkit.server.verbs.NodeVerbs;
 import io.meshkit.server.verbs.leader.Barrier;
@@ -28,6 +30,7 @@ import io.meshkit.v1.ListRegionsRequest;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.ListSharedCredentialsRequest;
 import io.meshkit.v1.ListSharedCredentialsResponse;
+import io.meshkit.v1.NodeAddress;
 import io.meshkit.v1.PromoteRegionRequest;
 import io.meshkit.v1.Region;
 import io.meshkit.v1.RegionState;
@@ -160,11 +163,11 @@ public record ReplicationVerbs(
 
     private ListRegionsResponse list() {
         Topology topology = regions.newest();
+        ListRegionsResponse.Builder list = ListRegionsResponse.newBuilder().addAllMembers(members());
         if (topology.epoch() == 0) {
-            return ListRegionsResponse.getDefaultInstance();
+            return list.build();
         }
-        ListRegionsResponse.Builder list = ListRegionsResponse.newBuilder()
-                .setRegion(regions.name())
+        list.setRegion(regions.name())
                 .setPrimary(topology.address())
                 .setReplicationId(topology.record().getId());
         topology.record()
@@ -172,6 +175,14 @@ public record ReplicationVerbs(
                 .forEach(region ->
                         list.addRegionsBuilder().setName(region.getName()).addAllNodes(region.getNodesList()));
         return list.build();
+    }
+
+    /** A node without a leader may be cut off, and must not send clients to members that have been removed since. */
+    private List<NodeAddress> members() {
+        Membership membership = replica.membership();
+        return replica.leader().isEmpty() || membership.changing()
+                ? List.of()
+                : QuorumMembers.clientAddresses(membership.voters());
     }
 
     private VerifyReplicationResponse verify(VerifyReplicationRequest request, Deadline deadline) {

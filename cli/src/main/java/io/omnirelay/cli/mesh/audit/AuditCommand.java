@@ -156,7 +156,7 @@ public final class AuditCommand {
                     @Nullable
                     String after) {
         AuditVerification.Link link = after == null ? null : AuditVerification.Link.parse("--after", after);
-        try (Session session = mesh.sessionOfOneRegion()) {
+        try (Session session = mesh.sessionOfOneRegion().withCurrentMembers()) {
             AuditVerification.Verified verified =
                     new AuditVerification(session).run(link, mesh.global().node());
             AuditReport.show(verified, mesh.global().format(), mesh.streams());

@@ -57,7 +57,7 @@ public final class ServicesCommand {
     int status(
             @Parameters(paramLabel = "NAME", arity = "0..1", description = "Show only this service.") @Nullable
                     String name) {
-        try (Session session = mesh.sessionOfOneRegion()) {
+        try (Session session = mesh.sessionOfOneRegion().withCurrentMembers()) {
             GetServiceStatusResponse status = QuorumServiceStatus.ask(
                     session, Texts.of(name), mesh.streams().err());
             mesh.print(status, () -> ServiceTexts.status(status, mesh.streams()));

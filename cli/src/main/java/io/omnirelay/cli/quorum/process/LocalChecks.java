@@ -6,9 +6,9 @@ import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.DiskProbe;
 import io.omnirelay.cli.doctor.Finding;
-import io.omnirelay.cli.doctor.HandshakeFindings;
 import io.omnirelay.cli.doctor.MachineChecks;
 import io.omnirelay.cli.doctor.MachineProbe;
+import io.omnirelay.cli.doctor.ServerCheckFindings;
 import io.omnirelay.cli.doctor.Settings;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
@@ -213,7 +213,7 @@ public final class LocalChecks {
 
     private void handshakes(String node, List<String> arguments, Map<String, String> variables) {
         try {
-            HandshakeFindings.of(node, printed(server(arguments, "--check", variables)))
+            ServerCheckFindings.of(node, printed(server(arguments, "--check", variables)))
                     .forEach(this::report);
         } catch (IOException e) {
             report(Check.TLS.unknown(node, "its configuration could not be checked: " + e.getMessage()));

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds out which region is the primary, beside the calls and unseen by their observers.
+ * Finds out which members the quorum has and which region is the primary, beside the calls and unseen by their observers.
  *
  * <p>While the client is in use it asks the region that it reads now and then. While calls fail or hang it asks all regions,
  * often: a region that is gone cannot name its successor. Thread-safe; it decides on the thread of {@link CallContext#later}.

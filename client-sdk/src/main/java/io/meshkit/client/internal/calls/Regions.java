@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,7 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a client knows of the regions, and where its calls start. Home is the quorum of its endpoints.
+ * What a client knows of the regions, and where its calls start. Home is the quorum of its endpoints, which follow
+ * its members (see {@link MemberDiscovery}).
  *
  * <p>If the whole registry is replicated, writes start at the primary of the greatest epoch that anybody has named. Reads move
  * there only once it has answered: a client that cannot reach the primary still reads where it did. Thread-safe.
@@ -37,6 +39,7 @@ public final class Regions {
 
     private String homeName = "";
     private String replicationId = "";
+    private boolean followsMembers;
     private boolean closed;
     private volatile ErrorDetail.Primary known = ErrorDetail.Primary.getDefaultInstance();
     private volatile NodeRouter primary;
@@ -49,7 +52,7 @@ public final class Regions {
     private final AtomicLong failovers = new AtomicLong();
 
     /**
-     * @param open    makes the channel to a node of another region; null: the client stays at home
+     * @param open    makes the channel to a node that the client has learned of; null: the client keeps to its endpoints
      * @param changed is run, outside of any lock, when calls start elsewhere than before
      */
     public Regions(NodeRouter home, @Nullable Function<Endpoint, NodeChannel> open, Runnable changed) {
@@ -108,11 +111,44 @@ public final class Regions {
         return usable;
     }
 
-    /** Takes what a region says of all. */
+    /** Takes what a region says of its members and of all regions. */
     void learn(NodeRouter from, ListRegionsResponse said) {
-        if (!said.getRegion().isEmpty() && take(from, said)) {
+        boolean otherMembers = from == home && takeMembers(said.getMembersList());
+        if ((!said.getRegion().isEmpty() && take(from, said)) || otherMembers) {
             changed.run();
         }
+    }
+
+    /** @return whether the client has other endpoints now */
+    private synchronized boolean takeMembers(List<NodeAddress> members) {
+        List<NodeChannel> before = home.nodes();
+        followsMembers |= MemberDiscovery.applies(
+                before.stream().map(NodeChannel::endpoint).toList(), members);
+        if (!followsMembers) {
+            return false;
+        }
+        List<NodeChannel> now = new ArrayList<>();
+        for (NodeAddress member : members) {
+            before.stream()
+                    .filter(node -> MemberDiscovery.isAt(node.endpoint(), member))
+                    .findFirst()
+                    .or(() -> Optional.ofNullable(channel(member, List.of())))
+                    .ifPresent(now::add);
+        }
+        if (now.isEmpty() || Set.copyOf(now).equals(Set.copyOf(before))) {
+            return false;
+        }
+        replace(home, now);
+        LOG.info(
+                "the members of the quorum are {} now",
+                now.stream().map(NodeChannel::endpoint).toList());
+        return true;
+    }
+
+    private static void replace(NodeRouter router, List<NodeChannel> now) {
+        List<NodeChannel> before = router.nodes();
+        router.replace(now);
+        before.stream().filter(node -> !now.contains(node)).forEach(NodeChannel::close);
     }
 
     private synchronized boolean take(NodeRouter from, ListRegionsResponse said) {
@@ -177,8 +213,7 @@ public final class Regions {
             router = new NodeRouter(region, now);
             abroad.put(region, router);
         } else if (!now.equals(before)) {
-            router.replace(now);
-            before.stream().filter(node -> !now.contains(node)).forEach(NodeChannel::close);
+            replace(router, now);
         }
         return router;
     }

@@ -4,14 +4,25 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Turns what {@code server run --check} prints about a node's TLS files into findings. */
-public final class HandshakeFindings {
+/** Turns what {@code server run --check} prints about a node's TLS files and its members' addresses into findings. */
+public final class ServerCheckFindings {
     private static final Pattern PROBLEM = Pattern.compile("(?m)^  ((?:tls\\.[a-z.]+|replication): .*)$");
     private static final Pattern SKIPPED = Pattern.compile("(?m)^  note: (.*no TLS handshake was tried.*)$");
 
-    private HandshakeFindings() {}
+    private static final Pattern CHANGED_ADDRESS = Pattern.compile("(?m)^  warning: (members: .*)$");
+
+    private ServerCheckFindings() {}
 
     public static List<Finding> of(String node, String printed) {
+        List<Finding> findings = new ArrayList<>(handshakes(node, printed));
+        CHANGED_ADDRESS
+                .matcher(printed)
+                .results()
+                .forEach(line -> findings.add(Check.ADDRESSES.warning(node, line.group(1), "")));
+        return findings;
+    }
+
+    private static List<Finding> handshakes(String node, String printed) {
         List<Finding> findings = new ArrayList<>();
         PROBLEM.matcher(printed).results().forEach(line -> findings.add(Check.TLS.warning(node, line.group(1), "")));
         SKIPPED.matcher(printed).results().forEach(line -> findings.add(Check.TLS.unknown(node, line.group(1))));

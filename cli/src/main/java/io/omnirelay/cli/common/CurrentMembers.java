@@ -1,0 +1,66 @@
+package io.omnirelay.cli.common;
+
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.Endpoint;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.ListRegionsRequest;
+import io.meshkit.v1.NodeAddress;
+import io.meshkit.v1.ReplicationServiceGrpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Asks a quorum where its members are, which any credential may do. */
+public final class CurrentMembers {
+    private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
+
+    private CurrentMembers() {}
+
+    /** Asks all endpoints at once, because some may be gone. Returns an empty list if none of them knows. */
+    public static List<Endpoint> ask(MeshKitClient client) {
+        CompletableFuture<List<Endpoint>> first = new CompletableFuture<>();
+        Duration deadline = client.settings().deadline();
+        Duration limit = deadline.compareTo(ASK_LIMIT) < 0 ? deadline : ASK_LIMIT;
+        CompletableFuture<?>[] asked = client.endpoints().stream()
+                .map(endpoint -> client.callAsync(
+                                ReplicationServiceGrpc.getListRegionsMethod(),
+                                ListRegionsRequest.getDefaultInstance(),
+                                new CallSettings(limit, endpoint.node(), false))
+                        .thenAccept(answer -> {
+                            if (answer.getMembersCount() > 0) {
+                                first.complete(endpoints(answer.getMembersList()));
+                            }
+                        }))
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(asked).whenComplete((done, failure) -> first.complete(List.of()));
+        return first.join();
+    }
+
+    public static List<Endpoint> endpoints(List<NodeAddress> nodes) {
+        return nodes.stream()
+                .map(node -> new Endpoint(node.getNode(), node.getHost(), node.getHttpsPort(), node.getGrpcPort()))
+                .toList();
+    }
+
+    /** Whether an endpoint is a member's own address, and not that of a load balancer or a proxy. */
+    public static boolean areDirect(List<Endpoint> endpoints, List<Endpoint> members) {
+        return endpoints.stream()
+                .anyMatch(known -> members.stream()
+                        .anyMatch(member ->
+                                known.host().equalsIgnoreCase(member.host()) && known.grpcPort() == member.grpcPort()));
+    }
+
+    /** Whether an endpoint names a former member, and the addresses of the current ones can be used instead. */
+    public static boolean areStale(List<Endpoint> endpoints, List<Endpoint> members) {
+        return areDirect(endpoints, members) && !lacking(members, endpoints).isEmpty();
+    }
+
+    /** The ids of the nodes that the first list lacks. */
+    public static List<String> lacking(List<Endpoint> endpoints, List<Endpoint> nodes) {
+        return nodes.stream()
+                .map(Endpoint::node)
+                .filter(node ->
+                        endpoints.stream().noneMatch(known -> known.node().equals(node)))
+                .toList();
+    }
+}

@@ -1,0 +1,43 @@
+package io.omnirelay.cli.doctor;
+
+import io.meshkit.client.Endpoint;
+import io.meshkit.v1.Region;
+import io.omnirelay.cli.common.CurrentMembers;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Compares the members that a quorum has now with those that clients and other regions call. */
+public final class AddressChecks {
+    private AddressChecks() {}
+
+    /** @param members empty if they are not known */
+    public static Optional<Finding> ofContext(List<Endpoint> context, List<Endpoint> members) {
+        return CurrentMembers.areStale(context, members)
+                ? Optional.of(Check.ADDRESSES
+                        .warning("client.yaml", difference(context, members), "update it")
+                        .with("omnirelay context refresh"))
+                : Optional.empty();
+    }
+
+    /** @param members empty if they are not known */
+    public static Optional<Finding> ofRegion(Region region, List<Endpoint> members) {
+        List<Endpoint> known = CurrentMembers.endpoints(region.getNodesList());
+        return CurrentMembers.areStale(known, members)
+                ? Optional.of(Check.ADDRESSES
+                        .warning(
+                                region.getName(),
+                                "as the other regions know it, " + difference(known, members),
+                                "refresh this region's client.yaml, and add the region again at the primary")
+                        .with("omnirelay mesh replication add " + region.getName() + " --from-context FILE"))
+                : Optional.empty();
+    }
+
+    private static String difference(List<Endpoint> known, List<Endpoint> members) {
+        return "it names " + ids(known) + ", but the members are " + ids(members);
+    }
+
+    private static String ids(List<Endpoint> endpoints) {
+        return endpoints.stream().map(Endpoint::node).sorted().collect(Collectors.joining(", "));
+    }
+}
