@@ -18,9 +18,9 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.yaml.snakeyaml.nodes.Tag;
 
 /** Nodes on hosts whose addresses change, that have a proxy for the internet, or that are hardened. */
 @Tag("nightly")
