@@ -174,7 +174,7 @@ final class Ageing {
                 + " --base-port " + port);
         start(node, machine.resolve(node));
         eventually("quorum members add " + node + " --host " + host + " --base-port " + port);
-        eventually("quorum transfer-leadership " + node);
+        makeLeader(node);
         ok("quorum members remove " + former + " --yes");
         assertThat(Objects.requireNonNull(members.remove(former)).process().awaitEnd(Duration.ofMinutes(2)))
                 .as("%s stops", former)
@@ -193,8 +193,14 @@ final class Ageing {
         member.process().kill();
         Files.move(member.directory().resolve("data"), directory.resolve("lost"));
         start(node, member.directory());
-        eventually("quorum transfer-leadership " + node);
+        makeLeader(node);
         reconnectClients();
+    }
+
+    /** A node that is still starting would be slow to take over. */
+    private void makeLeader(String node) {
+        eventually("mesh peers list --role none --node " + node);
+        eventually("quorum transfer-leadership " + node);
     }
 
     /** Repeats the command, and does what it asks for whenever it pauses. */

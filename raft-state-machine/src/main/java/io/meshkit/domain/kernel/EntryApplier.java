@@ -430,9 +430,9 @@ public final class EntryApplier {
         return accepted.encode();
     }
 
-    private CommandOutcome outcome(byte[] response) {
+    private CommandOutcome outcome(ByteString response) {
         return CommandOutcome.newBuilder()
-                .setResponse(UnsafeByteOperations.unsafeWrap(response))
+                .setResponse(response)
                 .setRevision(counters.revision)
                 .build();
     }

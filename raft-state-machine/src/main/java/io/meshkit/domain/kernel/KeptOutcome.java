@@ -2,7 +2,6 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.storage.StoreView;
@@ -41,10 +40,8 @@ record KeptOutcome(CommandOutcome outcome, long recordRevision) {
             return outcome;
         }
         byte[] record = Bytes.of(record(view));
-        byte[] response = EncodedParts.fieldThen(
-                RECORD_FIELD, record, outcome.getResponse().toByteArray());
         return outcome.toBuilder()
-                .setResponse(UnsafeByteOperations.unsafeWrap(response))
+                .setResponse(EncodedParts.fieldThen(RECORD_FIELD, record, outcome.getResponse()))
                 .build();
     }
 

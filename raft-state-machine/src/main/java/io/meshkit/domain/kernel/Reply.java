@@ -1,7 +1,9 @@
 package io.meshkit.domain.kernel;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.v1.ErrorDetail;
@@ -27,10 +29,10 @@ public sealed interface Reply {
         /** The response's builder must not be used afterwards. */
         EncodedResponse encode() {
             if (encoded == null) {
-                return new EncodedResponse(null, Bytes.of(response.build()));
+                return new EncodedResponse(null, UnsafeByteOperations.unsafeWrap(Bytes.of(response.build())));
             }
             response.clearField(encoded.field());
-            return new EncodedResponse(encoded, Bytes.of(response.build()));
+            return new EncodedResponse(encoded, UnsafeByteOperations.unsafeWrap(Bytes.of(response.build())));
         }
     }
 
@@ -39,8 +41,8 @@ public sealed interface Reply {
      *
      * @param first its first field, or null if {@code others} contains it
      */
-    record EncodedResponse(@Nullable EncodedField first, byte[] others) {
-        byte[] whole() {
+    record EncodedResponse(@Nullable EncodedField first, ByteString others) {
+        ByteString whole() {
             return first == null ? others : EncodedParts.fieldThen(first.field().getNumber(), first.content(), others);
         }
     }

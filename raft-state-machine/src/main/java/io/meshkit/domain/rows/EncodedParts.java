@@ -1,6 +1,8 @@
 package io.meshkit.domain.rows;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
 
@@ -32,17 +34,18 @@ public final class EncodedParts {
         out.writeRawBytes(content);
     }
 
-    /** A message that consists of this field, followed by already encoded fields with higher numbers. */
-    public static byte[] fieldThen(int field, byte[] content, byte[] higher) {
-        byte[] whole = new byte[size(field, content.length) + higher.length];
-        CodedOutputStream out = CodedOutputStream.newInstance(whole);
+    /** A message that consists of this field and already encoded fields with higher numbers. The content is not copied. */
+    public static ByteString fieldThen(int field, byte[] content, ByteString higher) {
+        byte[] head = new byte[size(field, content.length) - content.length];
+        CodedOutputStream out = CodedOutputStream.newInstance(head);
         try {
-            write(out, field, content);
-            out.writeRawBytes(higher);
+            begin(out, field, content.length);
         } catch (IOException e) {
             throw new IllegalStateException("writing to an array of the right size", e);
         }
         out.checkNoSpaceLeft();
-        return whole;
+        return UnsafeByteOperations.unsafeWrap(head)
+                .concat(UnsafeByteOperations.unsafeWrap(content))
+                .concat(higher);
     }
 }
