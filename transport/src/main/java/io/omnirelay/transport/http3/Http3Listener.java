@@ -22,6 +22,7 @@ import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.codec.quic.QuicChannelOption;
 import io.netty.handler.codec.quic.QuicSslContext;
 import io.netty.handler.codec.quic.QuicStreamChannel;
+import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.Refusal;
@@ -48,6 +49,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Http3Listener {
     private static final int SOCKET_BUFFER_BYTES = 2 << 20;
+
+    /** Netty flushes the socket for each write to a stream. Up to this many such flushes share one system call. */
+    private static final int FLUSHES_MAX = 32;
 
     /** How long a caller may go on sending after its answer, before the rest of its request is refused. */
     private static final Duration EARLY_ANSWER_LINGER = Duration.ofSeconds(2);
@@ -106,7 +110,7 @@ public final class Http3Listener {
                 .handler(new ChannelInitializer<Channel>() {
                     @Override
                     protected void initChannel(Channel socket) {
-                        socket.pipeline().addLast(writes, codec);
+                        socket.pipeline().addLast(new FlushConsolidationHandler(FLUSHES_MAX, true), writes, codec);
                     }
                 })
                 .bind(host, port)

@@ -17,7 +17,8 @@ public final class NodeFlags {
             "-XX:FreqInlineSize=50",
             "-XX:InlineSmallCode=500",
             "-XX:MaxInlineLevel=6",
-            "-Dio.netty.jfr.enabled=false");
+            "-Dio.netty.jfr.enabled=false",
+            "-Dio.netty.leakDetection.level=disabled");
 
     static final List<String> ON_LINUX =
             List.of("-XX:+UseTransparentHugePages", "-Xlog:pagesize=off", "-XX:TrimNativeHeapInterval=30000");

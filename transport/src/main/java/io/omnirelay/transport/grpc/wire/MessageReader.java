@@ -22,6 +22,9 @@ public final class MessageReader {
     private static final int PREFIX_BYTES = 5;
     private static final int CHUNK_BYTES = 8 << 10;
 
+    /** A large message arrives in many packets, and is copied each time its array grows. */
+    private static final int GROWTH = 4;
+
     private final int messageBytesMax;
     private final Queue<Frame> frames = new ArrayDeque<>();
     private final byte[] prefix = new byte[PREFIX_BYTES];
@@ -57,8 +60,8 @@ public final class MessageReader {
             } else {
                 int part = Math.min(length - messageBytes, in.readableBytes());
                 if (messageBytes + part > message.length) {
-                    message =
-                            Arrays.copyOf(message, Math.min(length, Math.max(messageBytes + part, message.length * 2)));
+                    long grown = Math.max(messageBytes + part, (long) message.length * GROWTH);
+                    message = Arrays.copyOf(message, (int) Math.min(length, grown));
                 }
                 in.readBytes(message, messageBytes, part);
                 messageBytes += part;
