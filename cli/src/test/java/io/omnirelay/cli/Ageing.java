@@ -75,6 +75,7 @@ final class Ageing {
 
     private void run() throws Exception {
         create();
+        Path forgotten = Files.copy(team.resolve("client.yaml"), team.resolve("forgotten.yaml"));
         for (int step = 1; step <= STEPS; step++) {
             advanceTo(STEP.multipliedBy(step));
             switch (step) {
@@ -89,6 +90,10 @@ final class Ageing {
             reconnectClients();
         }
         loseDisk("node-7");
+        ok("context refresh --context " + forgotten + " --server " + server());
+        assertThat(ClientContext.load(forgotten).endpoints())
+                .extracting(Endpoint::node)
+                .containsExactlyInAnyOrderElementsOf(members.keySet());
         assertThat(members).containsOnlyKeys("node-7", "node-8", "node-9");
         assertThat(ok("quorum ca status").lines().skip(1))
                 .as("one CA of each kind on each member, and none of the first generation")

@@ -83,6 +83,10 @@ class HostsIT {
         String difference = "configured at 127.0.0.1:" + (port + 7) + " but stored at 127.0.0.1:" + (port + 2);
         assertThat(check()).contains(difference, "quorum recover --host");
         assertThat(cli.run("doctor", "--json").out()).contains(difference);
+
+        // Now the check fails, because the certificate lacks the new host.
+        Files.writeString(config(1), Files.readString(config(1)).replace("127.0.0.1", "127.0.0.31"));
+        assertThat(cli.run("doctor", "--json").out()).contains("configured at 127.0.0.31:");
     }
 
     @Test

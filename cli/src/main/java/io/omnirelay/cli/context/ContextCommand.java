@@ -9,6 +9,7 @@ import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.NamedContexts;
 import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.StateDirectory;
 import io.omnirelay.cli.output.Format;
@@ -26,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -151,12 +153,20 @@ public final class ContextCommand {
             @Option(
                             names = "--force",
                             description = "Replace the endpoints even if none of them is the address of a member.")
-                    boolean force)
+                    boolean force,
+            @Option(
+                            names = "--server",
+                            paramLabel = "HOST:PORT",
+                            description = "Ask this member, at its HTTPS port, if the file names no current member.")
+                    @Nullable
+                    String server)
             throws IOException {
-        try (Session session = Session.ofOneRegion(global, streams)) {
+        try (Session named = Session.ofOneRegion(global, streams);
+                Session other = server == null ? null : named.at(ServerOption.endpoints(List.of(server)))) {
             Path file = ContextResolver.of(global.context(), streams).readable().toRealPath();
             ClientContext former = Session.load(file);
-            ClientContext current = EndpointRefresh.of(former, EndpointRefresh.members(session), force);
+            ClientContext current = EndpointRefresh.of(
+                    former, EndpointRefresh.members(other == null ? named : other), force || other != null);
             boolean changed = !current.equals(former);
             if (changed) {
                 Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);

@@ -9,7 +9,7 @@ public final class ServerCheckFindings {
     private static final Pattern PROBLEM = Pattern.compile("(?m)^  ((?:tls\\.[a-z.]+|replication): .*)$");
     private static final Pattern SKIPPED = Pattern.compile("(?m)^  note: (.*no TLS handshake was tried.*)$");
 
-    private static final Pattern CHANGED_ADDRESS = Pattern.compile("(?m)^  warning: (members: .*)$");
+    private static final Pattern CHANGED_ADDRESS = Pattern.compile("(?m)^  (?:warning: )?(members: .* stored at .*)$");
 
     private ServerCheckFindings() {}
 

@@ -164,9 +164,9 @@ public final class DoctorCommand implements Callable<Integer> {
                     .forEach(warning -> findings.add(
                             (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
             udp(session, view);
+            List<Endpoint> members = view.members().isEmpty() ? List.of() : CurrentMembers.ask(session.client());
+            AddressChecks.ofContext(session.context().endpoints(), members).ifPresent(findings::add);
             if (view.serves()) {
-                List<Endpoint> members = CurrentMembers.ask(session.client());
-                AddressChecks.ofContext(session.context().endpoints(), members).ifPresent(findings::add);
                 regions(session, members);
                 leftPeers(session);
                 issuers(session);

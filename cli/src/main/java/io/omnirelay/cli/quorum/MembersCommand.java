@@ -213,7 +213,23 @@ final class MembersCommand {
             case YAML -> streams.out().print(Json.yamlOf(change));
             case TABLE -> streams.out().println(describe(change));
         }
+        if (change.getPhase().equals("done")) {
+            streams.err().println("note: update each client.yaml with: " + refreshCommand(session, change, begun));
+        }
         return change.getPhase().equals("failed") ? ErrorCode.PRECONDITION_FAILED.exitCode() : 0;
+    }
+
+    /** A client.yaml that names only the removed member needs to be told whom to ask. */
+    private static String refreshCommand(Session session, QuorumChange change, ChangeQuorumMembersResponse begun) {
+        String removed = change.getKind().equals("remove") ? change.getNode() : change.getReplaced();
+        boolean stranded = session.context().endpoints().stream()
+                .allMatch(endpoint -> endpoint.node().equals(removed));
+        return "omnirelay context refresh"
+                + begun.getMembersList().stream()
+                        .filter(member -> stranded && !member.getNode().equals(removed))
+                        .findFirst()
+                        .map(member -> " --server " + member.getHttpsAddress())
+                        .orElse("");
     }
 
     /** Saves {@code quorum up} from asking, if the node's files are on this machine. */

@@ -33,12 +33,15 @@ public final class ConfigCheck {
         problems.addAll(handshakes.problems());
         notices.addAll(handshakes.notices());
         ports(config, problems, notices);
+        List<String> changedAddresses = changedAddresses(config, notices);
         if (!problems.isEmpty()) {
+            // They come first because they can be the cause, as for a certificate that lacks the new host.
+            problems.addAll(0, changedAddresses);
             throw new ConfigException(problems);
         }
         out.println("The configuration can be used.");
         loaded.values().warnings().forEach(warning -> out.println("  warning: " + warning));
-        changedAddresses(config, notices).forEach(warning -> out.println("  warning: " + warning));
+        changedAddresses.forEach(warning -> out.println("  warning: " + warning));
         notices.forEach(notice -> out.println("  note: " + notice));
     }
 

@@ -5,6 +5,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.JoinTicket;
 import io.omnirelay.cli.common.OptionValues;
+import io.omnirelay.cli.common.ServerOption;
 import io.omnirelay.cli.output.FileTrouble;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.transport.internal.TextFiles;
@@ -13,10 +14,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -24,8 +22,6 @@ import picocli.CommandLine.Option;
 @SuppressWarnings("NullAway.Init") // The required option is set by picocli.
 public final class JoinFlags {
     private static final String TOKEN_VARIABLE = "OMNIRELAY_JOIN_TOKEN";
-    private static final Pattern SERVER = Pattern.compile("(?:\\[([0-9A-Fa-f:.]+)]|([A-Za-z0-9._-]+)):(\\d{1,5})");
-    private static final int PORT_MAX = 65_535;
 
     @Option(
             names = "--server",
@@ -51,17 +47,7 @@ public final class JoinFlags {
 
     /** @throws RegistryException INVALID_REQUEST if one is not a host and port */
     public List<Endpoint> endpoints() {
-        List<Endpoint> endpoints = new ArrayList<>();
-        for (String server : servers) {
-            Matcher matcher = SERVER.matcher(server);
-            int port = matcher.matches() ? Integer.parseInt(matcher.group(3)) : 0;
-            if (port < 1 || port > PORT_MAX) {
-                throw OptionValues.invalid("--server", server, "host:port, for example registry-1.example:9440");
-            }
-            String host = matcher.group(1) == null ? matcher.group(2) : matcher.group(1);
-            endpoints.add(new Endpoint("server-" + (endpoints.size() + 1), host, port, port));
-        }
-        return endpoints;
+        return ServerOption.endpoints(servers);
     }
 
     /** @throws RegistryException INVALID_REQUEST if the token is missing or malformed; the message does not repeat it */
