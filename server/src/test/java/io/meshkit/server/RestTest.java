@@ -18,6 +18,7 @@ import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.Rest;
 import io.meshkit.server.process.SharedQuorum;
 import io.meshkit.server.process.TestQuorum;
+import io.meshkit.testing.Await;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 import java.net.http.HttpResponse;
@@ -175,15 +176,17 @@ class RestTest {
     void metrics_afterACall_countIt() throws Exception {
         admin("GET", "/meshkit/peers", "");
 
-        String metrics = rest.call(READER_TOKEN, "GET", "/metrics", "").body();
-
-        assertThat(metrics)
-                .containsPattern("meshkit_requests_total\\{verb=\"ListPeers\",code=\"OK\",transport=\"http2\"} [1-9]")
-                .containsPattern("meshkit_request_duration_seconds_count\\{verb=\"ListPeers\"} [1-9]")
-                .contains("meshkit_raft_role{role=\"leader\"} 1")
-                .containsPattern("meshkit_raft_applied_index \\d")
-                .containsPattern("omnirelay_requests_total\\{method=\"meshkit.v1.PeerService/ListPeers\"")
-                .contains("meshkit_raft_replica_read_rounds");
+        // A call is counted after its response has been sent.
+        Await.every(50)
+                .untilAsserted(() -> assertThat(
+                                rest.call(READER_TOKEN, "GET", "/metrics", "").body())
+                        .containsPattern(
+                                "meshkit_requests_total\\{verb=\"ListPeers\",code=\"OK\",transport=\"http2\"} [1-9]")
+                        .containsPattern("meshkit_request_duration_seconds_count\\{verb=\"ListPeers\"} [1-9]")
+                        .contains("meshkit_raft_role{role=\"leader\"} 1")
+                        .containsPattern("meshkit_raft_applied_index \\d")
+                        .containsPattern("omnirelay_requests_total\\{method=\"meshkit.v1.PeerService/ListPeers\"")
+                        .contains("meshkit_raft_replica_read_rounds"));
     }
 
     @ParameterizedTest
