@@ -122,20 +122,21 @@ public final class Leadership {
                                 .build()));
     }
 
-    private record Candidate(NodeId member, long logEndIndex) {}
+    private record Candidate(NodeId member, boolean ready, long logEndIndex) {}
 
+    /** A member that is still starting may have the whole log, but would need seconds before it could lead. */
     private NodeId mostUpToDate(Deadline deadline) {
         Deadline until = deadline.orInMs(STATUS_TIMEOUT_MS);
         List<CompletableFuture<Candidate>> asked = new ArrayList<>();
         for (NodeId member : members.get()) {
             if (!member.equals(replica.self())) {
                 asked.add(calls.status(member, until.remainingMs())
-                        .thenApply(status -> new Candidate(member, status.getLogEndIndex())));
+                        .thenApply(status -> new Candidate(member, status.getReady(), status.getLogEndIndex())));
             }
         }
         return asked.stream()
                 .flatMap(future -> answered(future, until).stream())
-                .max(Comparator.comparingLong(Candidate::logEndIndex))
+                .max(Comparator.comparing(Candidate::ready).thenComparingLong(Candidate::logEndIndex))
                 .map(Candidate::member)
                 .orElseThrow(() -> RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,

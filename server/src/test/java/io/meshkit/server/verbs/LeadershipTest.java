@@ -9,7 +9,10 @@ import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.TransferLeadershipRequest;
 import io.meshkit.v1.TransferLeadershipResponse;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -18,23 +21,25 @@ import org.junit.jupiter.api.Test;
 /** This node leads and is about to stop. */
 class LeadershipTest {
     private final FakeReplica replica = new FakeReplica();
+    private final List<NodeId> voters = new ArrayList<>(List.of(FakeReplica.SELF, FakeReplica.OTHER));
+    private final Map<NodeId, GetQuorumStatusResponse> statuses = new HashMap<>();
     private boolean otherAnswers = true;
 
-    private final Leadership leadership =
-            new Leadership(replica, () -> List.of(FakeReplica.SELF, FakeReplica.OTHER), new Leadership.MemberCalls() {
-                @Override
-                public CompletableFuture<GetQuorumStatusResponse> status(NodeId member, long deadlineMs) {
-                    return otherAnswers
-                            ? CompletableFuture.completedFuture(GetQuorumStatusResponse.getDefaultInstance())
-                            : CompletableFuture.failedFuture(FakeReplica.failure(ErrorCode.NO_QUORUM));
-                }
+    private final Leadership leadership = new Leadership(replica, () -> voters, new Leadership.MemberCalls() {
+        @Override
+        public CompletableFuture<GetQuorumStatusResponse> status(NodeId member, long deadlineMs) {
+            return otherAnswers
+                    ? CompletableFuture.completedFuture(
+                            statuses.getOrDefault(member, GetQuorumStatusResponse.getDefaultInstance()))
+                    : CompletableFuture.failedFuture(FakeReplica.failure(ErrorCode.NO_QUORUM));
+        }
 
-                @Override
-                public CompletableFuture<TransferLeadershipResponse> transferLeadership(
-                        NodeId leader, TransferLeadershipRequest request, long deadlineMs) {
-                    throw new AssertionError("this node leads");
-                }
-            });
+        @Override
+        public CompletableFuture<TransferLeadershipResponse> transferLeadership(
+                NodeId leader, TransferLeadershipRequest request, long deadlineMs) {
+            throw new AssertionError("this node leads");
+        }
+    });
 
     @AfterEach
     void close() {
@@ -46,6 +51,25 @@ class LeadershipTest {
         RegistryException late = FakeReplica.failure(ErrorCode.DEADLINE_EXCEEDED);
         replica.transferFailures.addAll(List.of(late, late));
         leadership.handOver(Deadline.inMs(60_000));
+        assertThat(replica.leader()).isEqualTo(Optional.of(FakeReplica.OTHER));
+    }
+
+    @Test
+    void handOver_prefersAReadyMember_toOneThatIsStarting() {
+        NodeId starting = new NodeId("starting");
+        voters.add(starting);
+        statuses.put(
+                starting,
+                GetQuorumStatusResponse.newBuilder().setLogEndIndex(11).build());
+        statuses.put(
+                FakeReplica.OTHER,
+                GetQuorumStatusResponse.newBuilder()
+                        .setReady(true)
+                        .setLogEndIndex(10)
+                        .build());
+
+        leadership.handOver(Deadline.inMs(60_000));
+
         assertThat(replica.leader()).isEqualTo(Optional.of(FakeReplica.OTHER));
     }
 
