@@ -7,6 +7,7 @@ import io.meshkit.client.Endpoint;
 import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.Region;
 import io.omnirelay.cli.common.ContextResolver;
+import io.omnirelay.cli.common.CurrentMembers;
 import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.mesh.MeshCommand;
@@ -122,9 +123,7 @@ final class RegionSessions implements AutoCloseable {
                                 + known.getRegionsList().stream()
                                         .map(Region::getName)
                                         .collect(Collectors.joining(", ")) + "."));
-        List<Endpoint> nodes = region.getNodesList().stream()
-                .map(node -> new Endpoint(node.getNode(), node.getHost(), node.getHttpsPort(), node.getGrpcPort()))
-                .toList();
+        List<Endpoint> nodes = CurrentMembers.endpoints(region.getNodesList());
         return others.computeIfAbsent(name, key -> home.at(nodes));
     }
 
