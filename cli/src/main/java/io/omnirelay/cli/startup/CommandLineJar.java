@@ -1,5 +1,6 @@
 package io.omnirelay.cli.startup;
 
+import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -46,6 +47,7 @@ import org.jspecify.annotations.Nullable;
 public final class CommandLineJar {
     private static final int JAVA_6 = 50;
     private static final int JAVA_17 = 61;
+    private static final int BUFFER_BYTES = 1 << 16;
     private static final String SERVICES = "META-INF/services/";
 
     /** Any fixed time: the same jars give the same bytes. */
@@ -73,7 +75,8 @@ public final class CommandLineJar {
         Path fresh = target.resolveSibling(
                 target.getFileName() + ".fresh." + ProcessHandle.current().pid());
         try {
-            try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(fresh))) {
+            try (JarOutputStream jar =
+                    new JarOutputStream(new BufferedOutputStream(Files.newOutputStream(fresh), BUFFER_BYTES))) {
                 jar.setLevel(Deflater.BEST_SPEED);
                 write(library, jar);
             }
