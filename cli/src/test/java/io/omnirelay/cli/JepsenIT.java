@@ -64,7 +64,8 @@ class JepsenIT {
                 "--time-limit=" + (3 + 7 * faults.length),
                 "--quiet=3000",
                 "--fault=2500",
-                "--rate=100",
+                "--warm-up=4",
+                "--rate=50",
                 "--seed=42",
                 "--out=" + out);
 

@@ -109,7 +109,7 @@ final class Run {
                     LeaderWatch leaderWatch = new LeaderWatch(cluster)) {
                 Workers workers = new Workers(fleet, workload.ownedShards(), recorder);
                 workload.setUp(load.client(0));
-                note(WarmUp.run(load, options.threads(), out));
+                note(WarmUp.run(load, options.threads(), options.warmUpSeconds(), out));
                 if (workload.isWatched()) {
                     watchers.start(load.nodeClients(), options.nodes(), WATCHED_ALONE);
                 }

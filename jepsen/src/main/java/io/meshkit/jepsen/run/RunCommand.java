@@ -123,6 +123,12 @@ public final class RunCommand implements Callable<Integer> {
     long faultMs = OFTEN;
 
     @Option(
+            names = "--warm-up",
+            paramLabel = "SECONDS",
+            description = "Longest duration of the warm-up before the load. Default: ${DEFAULT-VALUE}.")
+    int warmUp = WarmUp.DEFAULT_SECONDS;
+
+    @Option(
             names = "--steps",
             paramLabel = "MS",
             split = ",",
@@ -198,8 +204,8 @@ public final class RunCommand implements Callable<Integer> {
         if (nodes != 3 && nodes != 5 && nodes != 7 && !(nodes == 1 && asked.contains(MirrorRun.WORKLOAD))) {
             throw wrong("--nodes: " + nodes + " is not 3, 5 or 7");
         }
-        if (timeLimit < 1 || !(rate > 0) || quietMs < 1 || faultMs < 1) {
-            throw wrong("--time-limit, --rate, --quiet and --fault must be positive");
+        if (timeLimit < 1 || warmUp < 1 || !(rate > 0) || quietMs < 1 || faultMs < 1) {
+            throw wrong("--time-limit, --warm-up, --rate, --quiet and --fault must be positive");
         }
         if (!stepsMs.isEmpty()
                 && (stepsMs.size() != nemeses.size()
@@ -225,6 +231,7 @@ public final class RunCommand implements Callable<Integer> {
                     required,
                     nodes,
                     timeLimit,
+                    warmUp,
                     rate,
                     RunOptions.threads(concurrency, nodes),
                     Transports.parse(transport),
@@ -288,6 +295,9 @@ public final class RunCommand implements Callable<Integer> {
         }
         if (former != null) {
             line.addAll(List.of("--former", former.toAbsolutePath().normalize().toString()));
+        }
+        if (warmUp != WarmUp.DEFAULT_SECONDS) {
+            line.addAll(List.of("--warm-up", Integer.toString(warmUp)));
         }
         if (applications > 0) {
             line.addAll(List.of("--applications", number(applications)));

@@ -13,6 +13,7 @@ import java.util.List;
  * @param required         those that must not be skipped, by name or by its part before the colon
  * @param nodes            3, 5 or 7
  * @param timeLimitSeconds duration of the load, > 0
+ * @param warmUpSeconds    longest duration of the warm-up, > 0
  * @param rate             offered operations per second, > 0
  * @param threads          number of simultaneous clients, > 0
  * @param transports       of the clients
@@ -31,6 +32,7 @@ record RunOptions(
         List<String> required,
         int nodes,
         int timeLimitSeconds,
+        int warmUpSeconds,
         double rate,
         int threads,
         Transports transports,

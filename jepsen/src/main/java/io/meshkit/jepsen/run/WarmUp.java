@@ -23,15 +23,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * @param rate    operations per second in its last window
  */
 record WarmUp(double seconds, double rate) {
+    static final int DEFAULT_SECONDS = 30;
+
     private static final String DOCUMENT = "warm-up";
     private static final long WINDOW_MS = 2_000;
     private static final int WINDOWS_MIN = 4;
     private static final long OPERATIONS_MIN = 4_000;
-    private static final int WINDOWS_MAX = 15;
     /** The processes are warm when a window is not faster than the fastest one before by this factor. */
     private static final double FASTER = 1.1;
 
-    static WarmUp run(Load load, int threads, PrintStream out) throws InterruptedException {
+    static WarmUp run(Load load, int threads, int secondsMax, PrintStream out) throws InterruptedException {
         AtomicLong done = new AtomicLong();
         AtomicBoolean warm = new AtomicBoolean();
         List<Thread> workers = new ArrayList<>();
@@ -46,7 +47,7 @@ record WarmUp(double seconds, double rate) {
         }
         double rate = 0;
         try {
-            rate = untilWarm(done);
+            rate = untilWarm(done, secondsMax);
         } finally {
             warm.set(true);
             for (Thread worker : workers) {
@@ -59,10 +60,10 @@ record WarmUp(double seconds, double rate) {
     }
 
     /** @return the rate of the last window, in operations per second */
-    private static double untilWarm(AtomicLong done) throws InterruptedException {
+    private static double untilWarm(AtomicLong done, int secondsMax) throws InterruptedException {
         double fastest = 0;
         double rate = 0;
-        for (int window = 1; window <= WINDOWS_MAX; window++) {
+        for (int window = 1; window <= Math.ceilDiv(secondsMax * 1_000L, WINDOW_MS); window++) {
             long before = done.get();
             long began = System.nanoTime();
             TimeUnit.MILLISECONDS.sleep(WINDOW_MS);

@@ -45,6 +45,7 @@ class RunOptionsTest {
                 required,
                 3,
                 60,
+                30,
                 300,
                 6,
                 Transports.parse("grpc"),
