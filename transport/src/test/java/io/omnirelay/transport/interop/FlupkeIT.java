@@ -17,10 +17,13 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tech.kwik.core.log.NullLogger;
+import tech.kwik.core.packet.QuicPacket;
 import tech.kwik.flupke.Http3ClientBuilder;
 
 /** HTTP/3 as flupke speaks it: QUIC, TLS and QPACK in plain Java, nothing of it shared with the server. */
@@ -44,6 +47,17 @@ class FlupkeIT {
     private static final class HoldingLogger extends NullLogger {
         private final Thread caller = Thread.currentThread();
         private volatile boolean ready;
+
+        /** The packets are in the test's output, which shows who fell silent if a request hangs. */
+        @Override
+        public void sent(Instant time, List<QuicPacket> packets) {
+            System.out.println(time + " sent " + packets);
+        }
+
+        @Override
+        public void received(Instant time, int datagram, QuicPacket packet) {
+            System.out.println(time + " received " + packet);
+        }
 
         @Override
         public void raw(String message, ByteBuffer data, int offset, int length) {
