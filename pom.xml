@@ -74,6 +74,8 @@
     <test.jvm>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m ${test.gc} -XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</test.jvm>
     <!-- On two cores the common pool has one thread, which a blocked test would keep from all other tests. -->
     <test.pool>-Djava.util.concurrent.ForkJoinPool.common.parallelism=16</test.pool>
+    <!-- Netty puts each private key into a key store in memory, and would derive a key with 10,000 rounds of SHA-256 for it. -->
+    <test.keys>-Dkeystore.pkcs12.keyPbeIterationCount=1</test.keys>
     <test.jvm.args/>
     <!-- The output of concurrent tests would be unreadable on the console. It is in target/*-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
@@ -872,7 +874,7 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
         <configuration>
-          <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${jvm.flags} ${test.jvm.args}</argLine>
+          <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${test.keys} ${jvm.flags} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <includes>
             <include>**/*Test.java</include>
@@ -894,7 +896,7 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <version>${maven-surefire-plugin.version}</version>
         <configuration>
-          <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${jvm.flags} ${test.jvm.args}</argLine>
+          <argLine>-Xmx${test.heap} ${test.jvm} ${test.pool} ${test.keys} ${jvm.flags} ${test.jvm.args}</argLine>
           <trimStackTrace>false</trimStackTrace>
           <groups>${it.tier}</groups>
           <properties>

@@ -37,6 +37,8 @@ public final class ShardFleet implements AutoCloseable {
     /** By node: its lease, and the epoch of each shard that it works on. */
     final TreeMap<String, Process> processes = new TreeMap<>();
 
+    private List<Shard> shards = List.of();
+    private long readAt = -1;
     private long unevenMs;
     RebalanceStatus status = RebalanceStatus.getDefaultInstance();
 
@@ -199,15 +201,24 @@ public final class ShardFleet implements AutoCloseable {
         return settle();
     }
 
+    /** The shards are read again only after a command was applied, because every process looks at all of them in each round. */
     List<Shard> all() {
-        List<Shard> shards = new ArrayList<>();
+        if (readAt != registry.index) {
+            shards = read();
+            readAt = registry.index;
+        }
+        return shards;
+    }
+
+    private List<Shard> read() {
+        List<Shard> found = new ArrayList<>();
         try (var cursor = registry.store.scan(
                 Tables.RECORDS, ShardKind.namespacePrefix(NS), Keys.prefixEnd(ShardKind.namespacePrefix(NS)))) {
             while (cursor.next()) {
-                shards.add(Bytes.parse(Shard.parser(), cursor.value()));
+                found.add(Bytes.parse(Shard.parser(), cursor.value()));
             }
         }
-        return shards;
+        return List.copyOf(found);
     }
 
     Shard shard(String id) {

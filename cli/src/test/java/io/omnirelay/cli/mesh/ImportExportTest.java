@@ -331,10 +331,10 @@ class ImportExportTest {
     void export_thatFails_leavesTheFormerFile() throws Exception {
         Path backup = Files.writeString(directory.resolve("backup.yaml"), "of yesterday");
         registry.server().on("ListShards", q -> {
-            throw RegistryException.of(ErrorCode.NO_QUORUM, "gone", "");
+            throw RegistryException.of(ErrorCode.FORBIDDEN, "not allowed", "");
         });
         assertThat(cli.run("mesh", "export", "-o", backup.toString()).exitCode())
-                .isEqualTo(ErrorCode.NO_QUORUM.exitCode());
+                .isEqualTo(ErrorCode.FORBIDDEN.exitCode());
         assertThat(backup).hasContent("of yesterday");
         assertThat(directory.toFile().list()).noneMatch(name -> name.contains(".new-"));
     }
