@@ -67,14 +67,20 @@ private_network() {
 
 offline() { nsenter --net="$work/network" "$@"; }
 
-# Makes $root the smallest Debian 12 with these packages; it is kept in .ci/target for the next time.
-debian_root() {
-    local kept=.ci/target/debian-12${1:+-$1}.tar
+# Sets $kept to an archive of the smallest Debian 12 with these packages; it is kept in .ci/target for the next time.
+debian_archive() {
+    kept=.ci/target/debian-12${1:+-$1}.tar
     if [ ! -f "$kept" ]; then
         mkdir -p .ci/target
         mmdebstrap --quiet --variant=essential --include="passwd,libstdc++6${1:+,$1}" --dpkgopt=force-unsafe-io bookworm >"$kept.new"
         mv "$kept.new" "$kept"
     fi
+}
+
+# Unpacks that archive to $root.
+debian_root() {
+    local kept
+    debian_archive "$1"
     mkdir "$root"
     tar -xf "$kept" -C "$root"
     echo '127.0.0.1 localhost' >"$root/etc/hosts"

@@ -21,7 +21,7 @@ public final class Jvm {
      * For programs that run briefly and share the cores with others, the quick compiler alone is fastest. With the default
      * sizes, the serial collector would pause them for up to 300 ms whenever compiled code or class metadata has grown.
      */
-    private static final List<String> SHORT_LIVED_FLAGS = List.of(
+    public static final List<String> SHORT_LIVED_FLAGS = List.of(
             "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:ReservedCodeCacheSize=240m", "-XX:MetaspaceSize=128m");
 
     private Jvm() {}

@@ -1,18 +1,24 @@
 package io.meshkit.server.process;
 
+import io.meshkit.process.Jvm;
 import io.meshkit.process.NodeProcess;
+import io.meshkit.process.Omnirelay;
 import io.meshkit.server.RegistryServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
 /** One server in a JVM of its own, whose output goes to a file. */
 public final class ServerProcess implements TestNode {
     private static final Duration END_LIMIT = Duration.ofSeconds(120);
+
+    /** A distribution of the same code to start instead of the test's class path. Its AOT cache halves the cost of a start. */
+    private static final String DISTRIBUTION = System.getProperty("server.distribution", "");
 
     private final NodeProcess process;
     private final Path output;
@@ -22,7 +28,7 @@ public final class ServerProcess implements TestNode {
         this.output = output;
     }
 
-    /** Starts the server of this test's class path. */
+    /** Starts a server with this configuration file. */
     public static ServerProcess start(Path config, String... arguments) throws IOException {
         return start(Map.of(), config, arguments);
     }
@@ -33,9 +39,22 @@ public final class ServerProcess implements TestNode {
         Path output = Files.createTempFile(config.toAbsolutePath().getParent(), "output-", ".txt");
         List<String> words = new ArrayList<>(List.of("--config", config.toString()));
         words.addAll(List.of(arguments));
-        List<String> command = TestJvm.command(entry -> true, RegistryServer.class, words);
+        Map<String, String> variables = new HashMap<>(environment);
+        List<String> command = new ArrayList<>();
+        if (DISTRIBUTION.isEmpty()) {
+            command.addAll(TestJvm.command(entry -> true, RegistryServer.class, words));
+        } else {
+            Omnirelay launcher = Omnirelay.launcherIn(Path.of(DISTRIBUTION));
+            command.addAll(launcher.prefix());
+            command.addAll(List.of("server", "run"));
+            command.addAll(words);
+            variables.putAll(launcher.environment());
+            variables.put(
+                    "OMNIRELAY_SERVER_JAVA_OPTS",
+                    String.join(" ", Jvm.SHORT_LIVED_FLAGS) + " " + String.join(" ", TestJvm.FLAGS));
+        }
         return new ServerProcess(
-                NodeProcess.start(new NodeProcess.Spec(command, Path.of("").toAbsolutePath(), output, environment)),
+                NodeProcess.start(new NodeProcess.Spec(command, Path.of("").toAbsolutePath(), output, variables)),
                 output);
     }
 

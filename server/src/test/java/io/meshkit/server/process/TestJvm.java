@@ -9,6 +9,24 @@ import java.util.stream.Stream;
 
 /** The command line of the JVMs that tests start. They live for seconds, so the flags favour a cheap start. */
 public final class TestJvm {
+    static final List<String> FLAGS = List.of(
+            "-Xms128m",
+            "-Xmx256m",
+            "-Xmn64m",
+            "-XX:CompileThresholdScaling=3",
+            "-XX:C1MaxInlineLevel=2",
+            "-XX:C1MaxInlineSize=12",
+            // Large pages exist only on Linux.
+            "-XX:+IgnoreUnrecognizedVMOptions",
+            "-XX:+UseTransparentHugePages",
+            "-Xlog:pagesize=off",
+            // The JVM of the tests verifies the same classes.
+            "-XX:+UnlockDiagnosticVMOptions",
+            "-XX:-BytecodeVerificationRemote",
+            // Compiling all methods in the profile of an AOT cache takes longer than most tests.
+            "-XX:-AOTReplayTraining",
+            "-Dio.netty.jfr.enabled=false");
+
     private TestJvm() {}
 
     /**
@@ -22,21 +40,6 @@ public final class TestJvm {
                 .filter(entry -> !entry.endsWith("test-classes"))
                 .filter(included)
                 .collect(Collectors.joining(File.pathSeparator));
-        List<String> flags = List.of(
-                "-Xms128m",
-                "-Xmx256m",
-                "-Xmn64m",
-                "-XX:CompileThresholdScaling=3",
-                "-XX:C1MaxInlineLevel=2",
-                "-XX:C1MaxInlineSize=12",
-                // Large pages exist only on Linux.
-                "-XX:+IgnoreUnrecognizedVMOptions",
-                "-XX:+UseTransparentHugePages",
-                "-Xlog:pagesize=off",
-                // The JVM of the tests verifies the same classes.
-                "-XX:+UnlockDiagnosticVMOptions",
-                "-XX:-BytecodeVerificationRemote",
-                "-Dio.netty.jfr.enabled=false");
-        return Jvm.command(flags, classPath, main.getName(), arguments);
+        return Jvm.command(FLAGS, classPath, main.getName(), arguments);
     }
 }
