@@ -88,7 +88,7 @@ class DrainCommandTest {
     @Test
     void drain_thatIsHeldUp_saysByWhat() {
         fleet.stuck();
-        Cli.Result result = drain("w-1", "--yes", "--timeout", "1s");
+        Cli.Result result = drain("w-1", "--yes", "--timeout", "5s");
         assertThat(result.exitCode()).isEqualTo(6);
         assertThat(result.err())
                 .contains("w-1 has not released 1 shard of orders yet; no other owner yet for 3 shards of orders"

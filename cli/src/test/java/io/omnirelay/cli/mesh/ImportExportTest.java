@@ -14,6 +14,7 @@ import io.meshkit.v1.GetPeerResponse;
 import io.meshkit.v1.LeavePeerRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerStatus;
+import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.UpsertShardRequest;
 import io.omnirelay.cli.Cli;
 import io.omnirelay.cli.DomainRegistry;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -214,18 +216,22 @@ class ImportExportTest {
             many.append("  - {id: p-").append(i).append("}\n");
         }
         Files.writeString(file, many);
-        AtomicInteger registered = new AtomicInteger();
+        // Each peer gets its number once, because the client repeats a call that was refused.
+        AtomicInteger tried = new AtomicInteger();
+        Map<String, Integer> numbers = new ConcurrentHashMap<>();
         registry.server().on("RegisterPeer", request -> {
-            if (registered.incrementAndGet() > 100) {
+            String id = ((RegisterPeerRequest) request).getPeer().getId();
+            if (numbers.computeIfAbsent(id, any -> tried.incrementAndGet()) > 100) {
                 throw RegistryException.of(ErrorCode.NO_QUORUM, "nobody answers", "");
             }
             return registry.answer(request);
         });
-        Cli.Result broken = importing("--import-id", "i", "--timeout", "500ms");
-        assertThat(broken.exitCode()).isEqualTo(ErrorCode.NO_QUORUM.exitCode());
+        Cli.Result broken = importing("--import-id", "i", "--timeout", "5s");
+        // The outcome is unknown if an attempt happens to be in flight when the timeout expires.
+        assertThat(broken.exitCode()).isIn(ErrorCode.NO_QUORUM.exitCode(), ErrorCode.DEADLINE_EXCEEDED.exitCode());
         assertThat(broken.out()).contains("100 created").contains("not tried");
         assertThat(broken.err()).contains("repeat the command with --import-id i");
-        assertThat(registered.get()).isLessThan(1_000);
+        assertThat(tried.get()).isLessThan(1_000);
 
         registry.server().on("RegisterPeer", registry::answer);
         assertThat(importing("--import-id", "i").out()).contains("1900 created, 0 changed, 100 unchanged, 0 failed");

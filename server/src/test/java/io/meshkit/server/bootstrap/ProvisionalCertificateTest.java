@@ -80,7 +80,11 @@ class ProvisionalCertificateTest {
             quorum.startInJvm(lost.node(), "node.initial-state=existing", "tls.reload-interval-ms=1000");
 
             quorum.awaitReady(lost.node());
-            Await.until("it renews the provisional certificate", () -> !FirstCertificates.isOne(own.read()));
+            // An attempt before it is a member again is refused, and the next one follows a minute later.
+            Await.every(1_000).alias("it renews the provisional certificate").until(() -> {
+                quorum.advance(Duration.ofMillis(OwnCertificate.PAUSE_MS_MAX));
+                return !FirstCertificates.isOne(own.read());
+            });
         }
     }
 }
