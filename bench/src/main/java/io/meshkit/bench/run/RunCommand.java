@@ -1,6 +1,7 @@
 package io.meshkit.bench.run;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.bench.run.fleet.FleetRun;
 import io.meshkit.bench.run.loop.HtmlReport;
 import io.meshkit.bench.run.loop.Line;
 import io.meshkit.bench.run.loop.Median;
@@ -50,6 +51,10 @@ public final class RunCommand implements Callable<Integer> {
     private static final int OUTSTANDING_MAX = 10_000;
     private static final int KEYS_MAX = 10_000_000;
     private static final int WATCHERS_MAX = 10_000;
+
+    /** After the loss of the leader, two nodes serve all of them, and each accepts 10,000 watches by default. */
+    private static final int INSTANCES_MAX = 15_000;
+
     private static final CallSettings SETTINGS = CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(10));
 
     @Mixin
@@ -66,11 +71,11 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "WORK",
             defaultValue = "put,read-linearizable,read-local,list,mixed",
-            description =
-                    "Any of put, read-linearizable, read-local, list (1,000 records in 2 pages), mixed (4 reads"
-                            + " to 1 put), watch (deliveries of puts to --watchers watches); with --systems also failover"
-                            + " (kill -9 of the leader to the next acknowledged put), start (all processes, to the first"
-                            + " acknowledged put) and trickle (single puts at --rates, from a start on). Default: ${DEFAULT-VALUE}.")
+            description = "Any of put, read-linearizable, read-local, list (1,000 records in 2 pages), mixed (4 reads"
+                    + " to 1 put), watch (deliveries of puts to --watchers watches); with --systems also failover"
+                    + " (kill -9 of the leader to the next acknowledged put), start (all processes, to the first"
+                    + " acknowledged put), trickle (single puts at --rates, from a start on) and fleet (--instances that"
+                    + " start at once, each with a connection, a lease and a watch). Default: ${DEFAULT-VALUE}.")
     List<String> works = List.of();
 
     @Option(
@@ -124,8 +129,16 @@ public final class RunCommand implements Callable<Integer> {
             names = "--window",
             paramLabel = "TIME",
             defaultValue = "1m",
-            description = "Duration of each trickle measurement. Default: ${DEFAULT-VALUE}.")
+            description = "Duration of each trickle measurement, and of the fleet's last two phases. Default:"
+                    + " ${DEFAULT-VALUE}.")
     String window = "";
+
+    @Option(
+            names = "--instances",
+            paramLabel = "N",
+            defaultValue = "3000",
+            description = "Number of instances in the fleet workload. Default: ${DEFAULT-VALUE}.")
+    int instances;
 
     @Option(
             names = "--systems",
@@ -183,6 +196,7 @@ public final class RunCommand implements Callable<Integer> {
         answer.flush();
         boolean failed = results.summaries().stream().anyMatch(summary -> !(summary.perSecond() > 0))
                 || results.trickles().stream().anyMatch(each -> each.tally().operations() == 0)
+                || results.fleet().stream().anyMatch(phase -> phase.unregistered() > 0)
                 || results.times().values().stream().anyMatch(times -> !Double.isFinite(Median.of(times)));
         return failed ? ErrorCode.INTERNAL.exitCode() : 0;
     }
@@ -193,6 +207,7 @@ public final class RunCommand implements Callable<Integer> {
         options.requireRange("--base-port", basePort, 65_000);
         rates.forEach(rate -> options.requireRange("--rates", rate, 1_000));
         options.requireRange("--windows", windows, 1_000);
+        options.requireRange("--instances", instances, INSTANCES_MAX);
         Duration length = options.duration("--window", window);
         if (length.toSeconds() < 1) {
             throw options.invalid("--window", window + " is too short: at least 1s");
@@ -200,6 +215,7 @@ public final class RunCommand implements Callable<Integer> {
         return new SideBySide(
                 plan,
                 new Trickle(rates, windows, length),
+                new FleetRun.Size(instances, length),
                 dataset,
                 wanted,
                 transports,

@@ -4,6 +4,7 @@ import io.meshkit.process.NodeGroup;
 import io.meshkit.process.SupervisedProcess;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.IntFunction;
 
 /**
  * A system of three processes on this machine, with data of its own. Not thread-safe.
@@ -30,6 +31,9 @@ public abstract class Contender implements AutoCloseable {
      * @param nodes     those that it may ask, at least one
      */
     public abstract Driver open(Dataset dataset, String transport, List<String> nodes) throws IOException;
+
+    /** Creates the instances of a fleet by their number, which spreads them over the nodes. They connect at their first call. */
+    public abstract IntFunction<Instance> instances() throws IOException;
 
     /** The names of its nodes. */
     public List<String> nodes() {

@@ -81,4 +81,9 @@ public record Dataset(String namespace, int keys, int valueBytes, List<String> p
                 ? head.substring(STAMP_LENGTH - valueBytes)
                 : head + letters.substring(STAMP_LENGTH);
     }
+
+    /** What an {@link Instance} registers in a system that has no typed records. */
+    static String endpoint(String service) {
+        return "{\"role\":\"" + service + "\",\"region\":\"eu\",\"zone\":\"eu-1a\",\"grpc\":\"192.0.2.1:8443\"}";
+    }
 }

@@ -84,7 +84,7 @@ public interface Driver extends AutoCloseable {
                 sequence -> sequence % (MIXED_READS_PER_PUT + 1) == 0
                         ? put(anyKey(), stamps.next())
                         : readLinearizable(anyKey());
-            case WATCH, FAILOVER, START, TRICKLE ->
+            case WATCH, FAILOVER, START, TRICKLE, FLEET ->
                 throw new IllegalArgumentException(work + " is not a closed-loop workload");
         };
     }

@@ -6,7 +6,10 @@ import io.etcd.jetcd.maintenance.StatusResponse;
 import io.meshkit.process.Commands;
 import io.meshkit.process.NodeProcess;
 import io.meshkit.process.SupervisedProcess;
+import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -16,6 +19,7 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -109,6 +113,16 @@ final class Etcd extends Contender {
     @Override
     public Driver open(Dataset dataset, String transport, List<String> asked) {
         return new EtcdDriver(client(asked), dataset, this::leader);
+    }
+
+    @Override
+    public IntFunction<Instance> instances() {
+        SslContext tls = security == null ? null : security.clientContext();
+        List<InetSocketAddress> addresses = uris.values().stream()
+                .map(URI::create)
+                .map(uri -> new InetSocketAddress(uri.getHost(), uri.getPort()))
+                .toList();
+        return number -> new EtcdInstance(new GrpcConnection(addresses, tls, number));
     }
 
     private String leader() {

@@ -5,9 +5,12 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.auth.Permission;
+import io.netty.handler.ssl.SslContext;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Credential;
+import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.tls.TlsContexts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -58,6 +61,12 @@ final class EtcdSecurity {
         } catch (SSLException e) {
             throw new IllegalStateException("cannot set up TLS for etcd's client", e);
         }
+    }
+
+    /** For connections without etcd's client library. */
+    SslContext clientContext() {
+        return TlsContexts.client(new TlsMaterial(
+                user.certificatePem(), user.privateKeyPem(), authority.root().certificatePem()));
     }
 
     /** Creates the users and turns authentication on. Call it once, on a new cluster. */

@@ -9,7 +9,11 @@ import io.meshkit.process.NodeProcess;
 import io.meshkit.process.Omnirelay;
 import io.meshkit.process.ScratchQuorum;
 import io.meshkit.process.SupervisedProcess;
+import io.netty.handler.ssl.SslContext;
+import io.omnirelay.transport.TlsMaterial;
+import io.omnirelay.transport.tls.TlsContexts;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 
 /**
  * A quorum of the registry as {@code omnirelay quorum up} makes it, TLS and authorization on.
@@ -76,5 +81,14 @@ final class MeshKitQuorum extends Contender {
             builder.transport(TransportMode.parse(transport));
         }
         return new MeshKitDriver(builder.build(), settings, dataset);
+    }
+
+    @Override
+    public IntFunction<Instance> instances() throws IOException {
+        SslContext tls = TlsContexts.client(TlsMaterial.fromFiles(context.certificate(), context.key(), context.ca()));
+        List<InetSocketAddress> addresses = context.endpoints().stream()
+                .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.grpcPort()))
+                .toList();
+        return number -> new MeshKitInstance(new GrpcConnection(addresses, tls, number));
     }
 }

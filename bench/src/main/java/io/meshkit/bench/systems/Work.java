@@ -22,7 +22,9 @@ public enum Work {
     /** From the start of all processes, with their data in place, to the first acknowledged put. */
     START("start", Kind.TIME),
     /** Single puts at a low, steady rate, from the start of all processes on. */
-    TRICKLE("trickle", Kind.TRICKLE);
+    TRICKLE("trickle", Kind.TRICKLE),
+    /** Many instances that start at once, each with a connection, a lease and a watch. */
+    FLEET("fleet", Kind.FLEET);
 
     /** How a work is measured. */
     public enum Kind {
@@ -33,11 +35,13 @@ public enum Work {
         /** One duration per round. */
         TIME,
         /** Successive windows after a start, at each rate. */
-        TRICKLE;
+        TRICKLE,
+        /** Successive phases after a start, one system at a time. */
+        FLEET;
 
         /** Whether it ends and starts the system's processes. */
         public boolean restarts() {
-            return this == TIME || this == TRICKLE;
+            return this == TIME || this == TRICKLE || this == FLEET;
         }
     }
 

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /** Three ZooKeeper processes on the Java that runs this: durable writes as they come, no TLS, no authentication. */
@@ -82,9 +83,17 @@ final class ZooKeepers extends Contender {
 
     @Override
     public Driver open(Dataset dataset, String transport, List<String> asked) throws IOException {
-        String connect =
-                asked.stream().map(node -> "127.0.0.1:" + clientPorts.get(node)).collect(Collectors.joining(","));
-        return new ZooKeeperDriver(connect, dataset, this::leader);
+        return new ZooKeeperDriver(connect(asked), dataset, this::leader);
+    }
+
+    /** ZooKeeper's client library chooses a node at random. */
+    @Override
+    public IntFunction<Instance> instances() {
+        return number -> new ZooKeeperInstance(connect(nodes()));
+    }
+
+    private String connect(List<String> asked) {
+        return asked.stream().map(node -> "127.0.0.1:" + clientPorts.get(node)).collect(Collectors.joining(","));
     }
 
     private String leader() {

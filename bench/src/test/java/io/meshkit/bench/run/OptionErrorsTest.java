@@ -59,6 +59,9 @@ class OptionErrorsTest {
     @Test
     void run_trickle_needsSystemsARateAndTime(@TempDir Path out) {
         assertThat(refusal(new RunCommand(), "--work=trickle")).contains("it needs --systems meshkit");
+        assertThat(refusal(new RunCommand(), "--work=fleet")).contains("it needs --systems meshkit");
+        assertThat(refusal(new RunCommand(), "--work=fleet", "--systems=etcd", "--instances=0", "--out=" + out))
+                .contains("--instances: 0 is not within");
         assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--rates=0", "--out=" + out))
                 .contains("--rates: 0 is not within");
         assertThat(refusal(new RunCommand(), "--work=trickle", "--systems=etcd", "--window=5ms", "--out=" + out))

@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.process.FreePorts;
 import io.meshkit.testing.Await;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -68,6 +73,38 @@ class ContendersIT {
             }
             system.stop();
             assertThat(system.members()).isEmpty();
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"ETCD", "ETCD_TLS", "ZOOKEEPER"})
+    void instance_isSeenByAWatcher_andKeepsItsLeaseWithoutTheLeader(Contenders which) throws Exception {
+        try (Contender system = make(which)) {
+            system.start();
+            try (Driver driver = system.open(DATASET, "", system.nodes());
+                    Instance provider = system.instances().apply(0);
+                    Instance consumer = system.instances().apply(1)) {
+                untilDone(() -> driver.put(1, 1));
+                Set<String> changed = ConcurrentHashMap.newKeySet();
+                Thread watch = Thread.ofVirtual().start(new FutureTask<>(() -> {
+                    consumer.watch("orders", changed::add);
+                    return null;
+                }));
+                // The watch does not say when it is open.
+                AtomicInteger number = new AtomicInteger();
+                Await.every(100).ignoreException(IOException.class).until(() -> {
+                    var unused = provider.register("orders", "o-" + number.incrementAndGet());
+                    return !changed.isEmpty();
+                });
+                watch.interrupt();
+                assertThat(changed).allMatch(id -> id.matches("o-[0-9]+"));
+
+                Instance.Lease lease = provider.register("orders", "kept");
+                system.kill(driver.leader());
+
+                assertThat(Await.every(100).ignoreException(IOException.class).until(lease::keepAlive, any -> true))
+                        .isTrue();
+            }
         }
     }
 

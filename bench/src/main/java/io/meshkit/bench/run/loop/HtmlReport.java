@@ -1,5 +1,6 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.DiskFloor;
 import io.meshkit.bench.run.quorum.Machine;
 import io.meshkit.bench.systems.Work;
@@ -57,6 +58,7 @@ public final class HtmlReport {
         }
         results.systems().forEach((system, description) -> page.text(system + ": " + description));
         times();
+        fleet();
         trickles();
         Set<Work> works = new LinkedHashSet<>();
         results.summaries().forEach(summary -> works.add(summary.cell().work()));
@@ -139,6 +141,17 @@ public final class HtmlReport {
                         format("%,.0f", Median.of(each)),
                         each.stream().map(ms -> format("%,.0f", ms)).toList().toString())));
         page.table(List.of("system", "work", "median ms", "rounds"), rows);
+    }
+
+    private void fleet() {
+        if (results.fleet().isEmpty()) {
+            return;
+        }
+        page.heading("A fleet of " + results.fleet().getFirst().instances() + " instances");
+        page.text(FleetPhase.LEGEND);
+        page.table(
+                FleetPhase.HEADINGS,
+                results.fleet().stream().map(FleetPhase::cells).toList());
     }
 
     private void trickles() {

@@ -41,6 +41,11 @@ public record Plan(
         return cells;
     }
 
+    /** Whether a workload other than the fleet is wanted, which needs the keys to be written first. */
+    public boolean needsKeys() {
+        return works.stream().anyMatch(work -> work != Work.FLEET);
+    }
+
     /** The works that are timed once a round, in their order. */
     public List<Work> timed() {
         return works.stream().filter(work -> work.kind() == Work.Kind.TIME).toList();

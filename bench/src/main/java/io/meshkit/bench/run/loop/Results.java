@@ -5,6 +5,7 @@ import com.google.gson.GsonBuilder;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
+import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.DiskFloor;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
@@ -35,6 +36,7 @@ public final class Results {
     private final Map<TimeKey, List<Double>> times = new LinkedHashMap<>();
     private final List<Sample> warmups = new ArrayList<>();
     private final List<TrickleWindow> trickles = new ArrayList<>();
+    private final List<FleetPhase> fleet = new ArrayList<>();
 
     private record Key(String system, Plan.Cell cell) {}
 
@@ -55,6 +57,14 @@ public final class Results {
 
     public void add(TrickleWindow window) {
         trickles.add(window);
+    }
+
+    public void add(FleetPhase phase) {
+        fleet.add(phase);
+    }
+
+    public List<FleetPhase> fleet() {
+        return fleet;
     }
 
     public List<TrickleWindow> trickles() {
@@ -137,6 +147,7 @@ public final class Results {
         root.add(
                 "trickles",
                 GSON.toJsonTree(trickles.stream().map(TrickleWindow::toJson).toList()));
+        root.add("fleet", GSON.toJsonTree(fleet));
         return GSON.toJson(root) + "\n";
     }
 

@@ -1,5 +1,6 @@
 package io.meshkit.bench.run.loop;
 
+import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.DiskFloor;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import java.util.ArrayList;
@@ -22,7 +23,9 @@ public final class Table {
 
     public static String of(Results results) {
         List<String> lines = new ArrayList<>();
-        lines.add(HEADER);
+        if (!results.summaries().isEmpty()) {
+            lines.add(HEADER);
+        }
         for (Summary summary : results.summaries()) {
             lines.add(String.format(
                             Locale.ROOT,
@@ -58,12 +61,20 @@ public final class Table {
             lines.add(TrickleWindow.line(TrickleWindow.HEADINGS));
             results.trickles().forEach(window -> lines.add(TrickleWindow.line(window.cells())));
         }
+        if (!results.fleet().isEmpty()) {
+            lines.add("");
+            lines.add(FleetPhase.line(FleetPhase.HEADINGS));
+            results.fleet().forEach(phase -> lines.add(FleetPhase.line(phase.cells())));
+            lines.add(FleetPhase.LEGEND);
+        }
         lines.add("");
         int warmups = results.plan().warmupRounds();
-        lines.add("Medians over the rounds"
-                + (warmups == 0 ? "" : "; the " + warmups + " before them were for warming up and do not count")
-                + ". others: cores that neither nodes nor client kept busy, of "
-                + results.machine().processors() + ".");
+        if (!results.summaries().isEmpty()) {
+            lines.add("Medians over the rounds"
+                    + (warmups == 0 ? "" : "; the " + warmups + " before them were for warming up and do not count")
+                    + ". others: cores that neither nodes nor client kept busy, of "
+                    + results.machine().processors() + ".");
+        }
         Map<String, Long> rss = results.rssBytes();
         if (!rss.isEmpty()) {
             lines.add("Memory (RSS, the most at the end of a measurement): "

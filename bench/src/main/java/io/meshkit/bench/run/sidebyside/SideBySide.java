@@ -1,5 +1,7 @@
 package io.meshkit.bench.run.sidebyside;
 
+import io.meshkit.bench.run.fleet.FleetPhase;
+import io.meshkit.bench.run.fleet.FleetRun;
 import io.meshkit.bench.run.loop.Line;
 import io.meshkit.bench.run.loop.Plan;
 import io.meshkit.bench.run.loop.Results;
@@ -35,6 +37,7 @@ public final class SideBySide {
 
     private final Plan plan;
     private final Trickle trickle;
+    private final FleetRun.Size fleet;
     private final Dataset dataset;
     private final List<Contenders> wanted;
     private final List<String> transports;
@@ -49,6 +52,7 @@ public final class SideBySide {
     public SideBySide(
             Plan plan,
             Trickle trickle,
+            FleetRun.Size fleet,
             Dataset dataset,
             List<Contenders> wanted,
             List<String> transports,
@@ -57,6 +61,7 @@ public final class SideBySide {
             Progress progress) {
         this.plan = plan;
         this.trickle = trickle;
+        this.fleet = fleet;
         this.dataset = dataset;
         this.wanted = List.copyOf(wanted);
         this.transports = List.copyOf(transports);
@@ -78,11 +83,16 @@ public final class SideBySide {
                 }
             }
             Results results = new Results(plan, Machine.current("", List.of()), DiskFloor.probe(data), Instant.now());
-            measure(systems, results, file);
+            if (plan.needsKeys()) {
+                measure(systems, results, file);
+            }
             if (plan.works().contains(Work.TRICKLE) && !systems.isEmpty()) {
                 for (int rate : trickle.rates()) {
                     trickle(systems, rate, results, file);
                 }
+            }
+            if (plan.works().contains(Work.FLEET)) {
+                fleet(systems, results, file);
             }
             return results;
         } finally {
@@ -161,17 +171,48 @@ public final class SideBySide {
         }
     }
 
-    /**
-     * Those of other systems are bound to the leader, which answers at its quickest; the registry's client finds its
-     * way by itself.
-     */
-    private List<Line> linesOf(Contenders which, Contender system, List<String> ways) throws IOException {
-        LocalNodes nodes = new LocalNodes(
+    /** A fleet can saturate the machine, so each system is measured while the others are stopped. */
+    private void fleet(Map<Contenders, Contender> systems, Results results, Path file)
+            throws IOException, InterruptedException {
+        for (Contender system : systems.values()) {
+            system.stop();
+        }
+        Timings timings = new Timings(dataset);
+        for (Map.Entry<Contenders, Contender> entry : systems.entrySet()) {
+            String name = entry.getKey().label();
+            Contender system = entry.getValue();
+            progress.say("%s: starting for a fleet of %,d", name, fleet.instances());
+            system.start();
+            timings.awaitServing(system);
+            for (String node : system.nodes()) {
+                timings.awaitMember(system, node);
+            }
+            results.describe(name, system.description());
+            new FleetRun(name, system, nodesOf(system), () -> timings.leader(system), fleet, phase -> {
+                        results.add(phase);
+                        progress.say("%s", FleetPhase.line(phase.cells()));
+                        Files.writeString(file, results.toJson());
+                    })
+                    .run();
+            system.stop();
+        }
+    }
+
+    private LocalNodes nodesOf(Contender system) {
+        return new LocalNodes(
                 data,
                 system.members().stream()
                         .map(member -> new LocalNodes.Node(member.name(), member.pid()))
                         .toList(),
                 ProcFiles.ofThisMachine());
+    }
+
+    /**
+     * Those of other systems are bound to the leader, which answers at its quickest; the registry's client finds its
+     * way by itself.
+     */
+    private List<Line> linesOf(Contenders which, Contender system, List<String> ways) throws IOException {
+        LocalNodes nodes = nodesOf(system);
         List<Line> lines = new ArrayList<>();
         if (which == Contenders.MESHKIT) {
             for (String transport : ways) {

@@ -43,6 +43,15 @@ final class Timings {
         return ms(nanos);
     }
 
+    String leader(Contender system) throws IOException, InterruptedException {
+        try (Driver driver = system.open(
+                dataset,
+                "",
+                system.members().stream().map(Contender.Member::name).toList())) {
+            return leader(driver);
+        }
+    }
+
     /** The leader while writes are acknowledged: what a client knows of it may be older than an election. */
     private String leader(Driver driver) throws IOException, InterruptedException {
         long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(WITHIN_S);

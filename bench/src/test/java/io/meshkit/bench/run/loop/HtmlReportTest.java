@@ -2,6 +2,7 @@ package io.meshkit.bench.run.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.bench.run.fleet.FleetPhase;
 import io.meshkit.bench.run.quorum.DiskFloor;
 import io.meshkit.bench.run.quorum.KernelCounts;
 import io.meshkit.bench.run.quorum.Machine;
@@ -49,6 +50,18 @@ class HtmlReportTest {
                 .doesNotContain("http://")
                 .doesNotContain("https://")
                 .doesNotContain("<script");
+    }
+
+    @Test
+    void of_fleet_showsItsPhases_asDoesTheTable() {
+        results.add(new FleetPhase(
+                "etcd", 3_000, "steady", 31.8, 0, 0.7, 0.4, 200L << 20, 1, 2, 3, 2_999, 3_000, 8.2, null, "etcd-2"));
+
+        assertThat(HtmlReport.of(results))
+                .contains("A fleet of 3000 instances")
+                .contains("<td>200</td><td>1</td><td>2</td><td>3</td><td>2999/3000</td><td>8</td><td>-</td>");
+        assertThat(Table.of(results))
+                .containsPattern("etcd +steady +31.8 +0.70 +0.40 +200 +1 +2 +3 +2999/3000 +8 +- +etcd-2");
     }
 
     @Test

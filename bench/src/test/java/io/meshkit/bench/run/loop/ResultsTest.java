@@ -70,7 +70,8 @@ class ResultsTest {
                         "systems",
                         "times",
                         "warmups",
-                        "trickles");
+                        "trickles",
+                        "fleet");
         assertThat(json.get("format").getAsString()).isEqualTo("meshkit.bench/1");
         assertThat(json.getAsJsonObject("plan").get("durationMs").getAsLong()).isEqualTo(10_000);
         assertThat(json.getAsJsonObject("disk").get("p99Ms").getAsDouble()).isEqualTo(0.5);

@@ -1,0 +1,190 @@
+package io.meshkit.bench.run.fleet;
+
+import io.meshkit.bench.systems.Instance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.HdrHistogram.Recorder;
+
+/**
+ * The instances of one system, and what they have experienced. Each instance belongs to one service and watches the
+ * next. It repeats a failed call after a random pause, as an application would. Thread-safe.
+ */
+final class Fleet implements AutoCloseable {
+    private static final int SERVICE_SIZE = 20;
+
+    /**
+     * What happened since the counts were last taken.
+     *
+     * @param lateKeepAlives those that were not answered within a TTL after the previous one
+     * @param delaysMicros   from the start of an additional registration until a watcher is notified of it
+     * @param notifications  how many such notifications were due
+     */
+    record Counts(long failedCalls, long lateKeepAlives, long lostLeases, Histogram delaysMicros, long notifications) {}
+
+    private interface Attempt<T> {
+        T make() throws IOException, InterruptedException;
+    }
+
+    private interface Task {
+        void run() throws InterruptedException;
+    }
+
+    private final List<Instance> instances;
+    private final Duration ttl;
+    private final int services;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final CountDownLatch unregistered;
+    private final AtomicInteger additional = new AtomicInteger();
+    private final Map<String, Long> begunNanos = new ConcurrentHashMap<>();
+    private final Recorder delaysMicros = new Recorder(3);
+    private final AtomicLong failedCalls = new AtomicLong();
+    private final AtomicLong lateKeepAlives = new AtomicLong();
+    private final AtomicLong lostLeases = new AtomicLong();
+    private final AtomicLong notifications = new AtomicLong();
+
+    /** @param ttl of the instances' leases; the pauses between keep-alives and between attempts are shares of it */
+    Fleet(List<Instance> instances, Duration ttl) {
+        this.instances = List.copyOf(instances);
+        this.ttl = ttl;
+        this.services = Math.ceilDiv(instances.size(), SERVICE_SIZE);
+        this.unregistered = new CountDownLatch(instances.size());
+    }
+
+    /** Starts every instance at a random moment within half a TTL, and returns how many have not registered in time. */
+    long start(Duration limit) throws InterruptedException {
+        for (int i = 0; i < instances.size(); i++) {
+            int number = i;
+            run(() -> {
+                pause(0, 0.5);
+                Instance instance = instances.get(number);
+                register(instance, service(number), "instance-" + number);
+                unregistered.countDown();
+                watch(instance, service(number + 1));
+            });
+        }
+        return unregistered.await(limit.toNanos(), TimeUnit.NANOSECONDS) ? 0 : unregistered.getCount();
+    }
+
+    /** Lets the next instance register one more endpoint, without waiting for it. */
+    void addEndpoint() {
+        int number = additional.getAndIncrement();
+        String id = "additional-" + number;
+        String service = service(number);
+        notifications.addAndGet(IntStream.range(0, instances.size())
+                .filter(watcher -> (watcher + 1) % services == number % services)
+                .count());
+        begunNanos.put(id, System.nanoTime());
+        run(() -> register(instances.get(number % instances.size()), service, id));
+    }
+
+    /** Returns the counts, and sets them to zero. */
+    Counts takeCounts() {
+        return new Counts(
+                failedCalls.getAndSet(0),
+                lateKeepAlives.getAndSet(0),
+                lostLeases.getAndSet(0),
+                delaysMicros.getIntervalHistogram(),
+                notifications.getAndSet(0));
+    }
+
+    private String service(int number) {
+        return "service-" + number % services;
+    }
+
+    private void register(Instance instance, String service, String id) throws InterruptedException {
+        Instance.Lease lease = untilAnswered(() -> instance.register(service, id));
+        run(() -> keepAlive(lease));
+    }
+
+    private void keepAlive(Instance.Lease lease) throws InterruptedException {
+        boolean alive = true;
+        while (alive) {
+            // Counted when the TTL has passed and not at the answer, which may not come before the phase ends.
+            Future<?> late = timer.schedule(lateKeepAlives::incrementAndGet, ttl.toNanos(), TimeUnit.NANOSECONDS);
+            pause(0.3, 0.36);
+            alive = untilAnswered(lease::keepAlive);
+            late.cancel(false);
+        }
+        lostLeases.incrementAndGet();
+    }
+
+    private void watch(Instance instance, String service) throws InterruptedException {
+        // An endpoint can change again, for example when its lease expires.
+        Set<String> seen = ConcurrentHashMap.newKeySet();
+        Consumer<String> onChange = id -> {
+            Long begun = begunNanos.get(id);
+            if (begun != null && seen.add(id)) {
+                delaysMicros.recordValue(TimeUnit.NANOSECONDS.toMicros(System.nanoTime() - begun));
+            }
+        };
+        while (true) {
+            try {
+                instance.watch(service, onChange);
+            } catch (IOException e) {
+                // A watch that cannot be opened is handled like one that has broken.
+            }
+            failedCalls.incrementAndGet();
+            pause(0.02, 0.2);
+        }
+    }
+
+    private <T> T untilAnswered(Attempt<T> attempt) throws InterruptedException {
+        while (true) {
+            try {
+                return attempt.make();
+            } catch (IOException e) {
+                failedCalls.incrementAndGet();
+                pause(0.02, 0.08);
+            }
+        }
+    }
+
+    /** Sleeps for a random share of the TTL between these two. */
+    private void pause(double from, double to) throws InterruptedException {
+        Thread.sleep(Duration.ofNanos(
+                (long) (ttl.toNanos() * ThreadLocalRandom.current().nextDouble(from, to))));
+    }
+
+    private void run(Task task) {
+        try {
+            threads.execute(() -> {
+                try {
+                    task.run();
+                } catch (InterruptedException e) {
+                    // The fleet is being closed.
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            // The same.
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        threads.close();
+        timer.shutdownNow();
+        // Closing a ZooKeeper session waits for the server.
+        try (ExecutorService closing = Executors.newVirtualThreadPerTaskExecutor()) {
+            instances.forEach(instance -> closing.execute(instance::close));
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.meshkit.bench.run.fleet;
+
+import java.util.List;
+import java.util.Locale;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One system in one phase of the fleet workload. Its components are the members of its form in {@code bench.json}.
+ *
+ * @param unregistered the instances that had not registered at its end
+ * @param rssBytes     the resident memory of the largest node at its end
+ * @param p50Ms        from the start of a registration until a watcher is notified; null if none was
+ * @param leader       the node that led at its end
+ */
+public record FleetPhase(
+        String system,
+        int instances,
+        String phase,
+        double seconds,
+        long unregistered,
+        double nodesCores,
+        double clientCores,
+        long rssBytes,
+        long failedCalls,
+        long lateKeepAlives,
+        long lostLeases,
+        long notified,
+        long notificationsDue,
+        @Nullable Double p50Ms,
+        @Nullable Double p99Ms,
+        String leader) {
+
+    public static final List<String> HEADINGS = List.of(
+            "fleet",
+            "phase",
+            "seconds",
+            "node cores",
+            "client cores",
+            "MiB",
+            "failed calls",
+            "late",
+            "lost",
+            "notified",
+            "p50 ms",
+            "p99 ms",
+            "leader");
+
+    public static final String LEGEND = "MiB: the largest node. late: keep-alives without an answer within a TTL after"
+            + " the previous one. lost: expired leases.";
+
+    /** The cells under the {@link #HEADINGS}. */
+    public List<String> cells() {
+        return List.of(
+                system,
+                unregistered == 0 ? phase : phase + " (" + unregistered + " not registered)",
+                figure("%.1f", seconds),
+                figure("%.2f", nodesCores),
+                figure("%.2f", clientCores),
+                Long.toString(rssBytes >> 20),
+                Long.toString(failedCalls),
+                Long.toString(lateKeepAlives),
+                Long.toString(lostLeases),
+                notificationsDue == 0 ? "-" : notified + "/" + notificationsDue,
+                figure("%.0f", p50Ms),
+                figure("%.0f", p99Ms),
+                leader);
+    }
+
+    /** Formats cells or headings as a line of a table. */
+    public static String line(List<String> cells) {
+        return String.format(
+                Locale.ROOT, "%-10s %-12s %7s %10s %12s %5s %12s %6s %6s %11s %7s %7s  %s", cells.toArray());
+    }
+
+    private static String figure(String format, @Nullable Double value) {
+        return value == null ? "-" : String.format(Locale.ROOT, format, value);
+    }
+}

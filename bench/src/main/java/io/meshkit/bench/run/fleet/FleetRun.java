@@ -1,0 +1,124 @@
+package io.meshkit.bench.run.fleet;
+
+import io.meshkit.bench.run.quorum.CpuMeter;
+import io.meshkit.bench.run.quorum.LocalNodes;
+import io.meshkit.bench.systems.Contender;
+import io.meshkit.bench.systems.Instance;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+
+/** Takes a fleet through its phases on one system, which must be serving. It leaves the system's leader killed. */
+public final class FleetRun {
+    private static final Duration START_LIMIT = Duration.ofMinutes(5);
+    private static final Duration BETWEEN_REGISTRATIONS = Duration.ofMillis(200);
+
+    /** Lets the watchers receive the last registration before the phase ends. */
+    private static final Duration LAST_NOTIFICATIONS = Duration.ofSeconds(2);
+
+    /**
+     * @param instances at least 1
+     * @param window    the duration of the steady phase, and of the phase after the leader's loss
+     */
+    public record Size(int instances, Duration window) {}
+
+    /** Finds the node that leads. */
+    public interface Leader {
+        String find() throws IOException, InterruptedException;
+    }
+
+    /** Receives each phase when it has ended. */
+    public interface Report {
+        void add(FleetPhase phase) throws IOException;
+    }
+
+    private interface Step {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private final String name;
+    private final Contender system;
+    private final LocalNodes nodes;
+    private final Leader leader;
+    private final Size size;
+    private final Report report;
+    private long unregistered;
+
+    public FleetRun(String name, Contender system, LocalNodes nodes, Leader leader, Size size, Report report) {
+        this.name = name;
+        this.system = system;
+        this.nodes = nodes;
+        this.leader = leader;
+        this.size = size;
+        this.report = report;
+    }
+
+    /** Runs the phases, or only the first if some instances have not registered within its limit. */
+    public void run() throws IOException, InterruptedException {
+        List<Instance> instances = IntStream.range(0, size.instances())
+                .mapToObj(system.instances())
+                .toList();
+        try (Fleet fleet = new Fleet(instances, Instance.TTL)) {
+            measure("start", fleet, () -> unregistered = fleet.start(START_LIMIT));
+            if (unregistered > 0) {
+                return;
+            }
+            // The last watches open, and keep-alives that the start has delayed are answered.
+            measure("settling", fleet, () -> Thread.sleep(Instance.TTL));
+            String leading = measure("steady", fleet, () -> churn(fleet));
+            measure("leader-loss", fleet, () -> {
+                system.kill(leading);
+                Thread.sleep(size.window());
+            });
+        }
+    }
+
+    private void churn(Fleet fleet) throws InterruptedException {
+        long begun = System.nanoTime();
+        long count = size.window().dividedBy(BETWEEN_REGISTRATIONS);
+        for (long i = 0; i < count; i++) {
+            TimeUnit.NANOSECONDS.sleep(begun + i * BETWEEN_REGISTRATIONS.toNanos() - System.nanoTime());
+            fleet.addEndpoint();
+        }
+        Thread.sleep(LAST_NOTIFICATIONS);
+    }
+
+    /** Returns the node that leads at the end of the phase. */
+    private String measure(String phase, Fleet fleet, Step step) throws IOException, InterruptedException {
+        CpuMeter meter = new CpuMeter(nodes);
+        long begun = System.nanoTime();
+        step.run();
+        double nanos = (double) (System.nanoTime() - begun);
+        CpuMeter.Spent spent = meter.spent();
+        long rssBytes = Collections.max(nodes.rssBytes());
+        Fleet.Counts counts = fleet.takeCounts();
+        String leading = unregistered > 0 ? "" : leader.find();
+        report.add(new FleetPhase(
+                name,
+                size.instances(),
+                phase,
+                nanos / 1e9,
+                unregistered,
+                spent.allNodesNanos() / nanos,
+                spent.clientNanos() / nanos,
+                rssBytes,
+                counts.failedCalls(),
+                counts.lateKeepAlives(),
+                counts.lostLeases(),
+                counts.delaysMicros().getTotalCount(),
+                counts.notifications(),
+                percentileMs(counts.delaysMicros(), 50),
+                percentileMs(counts.delaysMicros(), 99),
+                leading));
+        return leading;
+    }
+
+    private static @Nullable Double percentileMs(Histogram micros, double percentile) {
+        return micros.getTotalCount() == 0 ? null : micros.getValueAtPercentile(percentile) / 1e3;
+    }
+}

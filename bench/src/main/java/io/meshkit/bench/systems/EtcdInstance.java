@@ -1,0 +1,93 @@
+package io.meshkit.bench.systems;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.LeaseGrantRequest;
+import io.etcd.jetcd.api.LeaseGrpc;
+import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.WatchCreateRequest;
+import io.etcd.jetcd.api.WatchGrpc;
+import io.etcd.jetcd.api.WatchRequest;
+import io.grpc.Status;
+import java.io.IOException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/** An instance as a key with a lease, which reads and watches the keys of a service. */
+final class EtcdInstance implements Instance {
+    private final GrpcConnection connection;
+
+    /** The leases whose key is not written yet, so that a repeated registration does not ask for a second one. */
+    private final Map<String, Long> granted = new ConcurrentHashMap<>();
+
+    EtcdInstance(GrpcConnection connection) {
+        this.connection = connection;
+    }
+
+    @Override
+    public Lease register(String service, String id) throws IOException {
+        Long earlier = granted.get(id);
+        long lease = earlier == null ? grant() : earlier;
+        PutRequest put = PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(prefix(service) + id))
+                .setValue(ByteString.copyFromUtf8(Dataset.endpoint(service)))
+                .setLease(lease)
+                .build();
+        granted.put(id, lease);
+        try {
+            var unused = connection.call(KVGrpc.getPutMethod(), put);
+        } catch (IOException e) {
+            if (Status.fromThrowable(e).getCode() == Status.Code.NOT_FOUND) {
+                granted.remove(id);
+            }
+            throw e;
+        }
+        granted.remove(id);
+        LeaseKeepAliveRequest keepAlive =
+                LeaseKeepAliveRequest.newBuilder().setID(lease).build();
+        return () ->
+                connection.call(LeaseGrpc.getLeaseKeepAliveMethod(), keepAlive).getTTL() > 0;
+    }
+
+    private long grant() throws IOException {
+        LeaseGrantRequest request =
+                LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build();
+        return connection.call(LeaseGrpc.getLeaseGrantMethod(), request).getID();
+    }
+
+    @Override
+    public void watch(String service, Consumer<String> onChange) throws IOException, InterruptedException {
+        String prefix = prefix(service);
+        ByteString from = ByteString.copyFromUtf8(prefix);
+        // '0' is the character after '/'.
+        ByteString end = ByteString.copyFromUtf8(prefix.substring(0, prefix.length() - 1) + "0");
+        RangeResponse state = connection.call(
+                KVGrpc.getRangeMethod(),
+                RangeRequest.newBuilder().setKey(from).setRangeEnd(end).build());
+        WatchRequest request = WatchRequest.newBuilder()
+                .setCreateRequest(WatchCreateRequest.newBuilder()
+                        .setKey(from)
+                        .setRangeEnd(end)
+                        .setStartRevision(state.getHeader().getRevision() + 1))
+                .build();
+        connection.stream(
+                WatchGrpc.getWatchMethod(),
+                request,
+                response -> response.getEventsList()
+                        .forEach(event -> onChange.accept(
+                                event.getKv().getKey().toStringUtf8().substring(prefix.length()))));
+    }
+
+    private static String prefix(String service) {
+        return EtcdDriver.PREFIX + service + "/";
+    }
+
+    @Override
+    public void close() {
+        connection.close();
+    }
+}

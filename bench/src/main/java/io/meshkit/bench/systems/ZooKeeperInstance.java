@@ -1,0 +1,110 @@
+package io.meshkit.bench.systems;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import org.apache.zookeeper.AddWatchMode;
+import org.apache.zookeeper.CreateMode;
+import org.apache.zookeeper.KeeperException;
+import org.apache.zookeeper.Watcher;
+import org.apache.zookeeper.ZooDefs;
+import org.apache.zookeeper.ZooKeeper;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * An instance as a session with ephemeral nodes, which reads and watches the children of a service. Any request
+ * extends a session, so the keep-alive asks whether the instance's node still exists.
+ */
+final class ZooKeeperInstance implements Instance {
+    private final String connect;
+    private @Nullable ZooKeeper session;
+    private boolean closed;
+
+    /** @param connect host:port of the nodes, separated by commas */
+    ZooKeeperInstance(String connect) {
+        this.connect = connect;
+    }
+
+    /** The session, or a new one if it has expired. */
+    private synchronized ZooKeeper session() throws IOException {
+        if (closed) {
+            throw new IOException("the instance is closed");
+        }
+        if (session == null || !session.getState().isAlive()) {
+            session = new ZooKeeper(connect, (int) TTL.toMillis(), event -> {});
+        }
+        return session;
+    }
+
+    @Override
+    public Lease register(String service, String id) throws IOException, InterruptedException {
+        ZooKeeper owner = session();
+        String path = "/" + service + "/" + id;
+        try {
+            byte[] endpoint = Dataset.endpoint(service).getBytes(StandardCharsets.UTF_8);
+            try {
+                create(owner, path, endpoint, CreateMode.EPHEMERAL);
+            } catch (KeeperException.NoNodeException e) {
+                create(owner, "/" + service, new byte[0], CreateMode.PERSISTENT);
+                create(owner, path, endpoint, CreateMode.EPHEMERAL);
+            }
+        } catch (KeeperException e) {
+            throw new IOException(e);
+        }
+        return () -> {
+            try {
+                return owner.exists(path, false) != null;
+            } catch (KeeperException.SessionExpiredException e) {
+                return false;
+            } catch (KeeperException e) {
+                throw new IOException(e);
+            }
+        };
+    }
+
+    private static void create(ZooKeeper owner, String path, byte[] data, CreateMode mode)
+            throws KeeperException, InterruptedException {
+        try {
+            owner.create(path, data, ZooDefs.Ids.OPEN_ACL_UNSAFE, mode);
+        } catch (KeeperException.NodeExistsException e) {
+            // Another instance of the service, or an earlier attempt, has created it.
+        }
+    }
+
+    /** The client library restores the watch on another node, so it lasts as long as the session. */
+    @Override
+    public void watch(String service, Consumer<String> onChange) throws IOException, InterruptedException {
+        String parent = "/" + service;
+        CountDownLatch expired = new CountDownLatch(1);
+        Watcher watcher = event -> {
+            if (event.getState() == Watcher.Event.KeeperState.Expired) {
+                expired.countDown();
+            } else if (event.getPath() != null && event.getPath().startsWith(parent + "/")) {
+                onChange.accept(event.getPath().substring(parent.length() + 1));
+            }
+        };
+        ZooKeeper owner = session();
+        try {
+            owner.addWatch(parent, watcher, AddWatchMode.PERSISTENT_RECURSIVE);
+            owner.getChildren(parent, false);
+        } catch (KeeperException.NoNodeException e) {
+            // No instance of the service has registered yet, and the watch will report the first.
+        } catch (KeeperException e) {
+            throw new IOException(e);
+        }
+        expired.await();
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        try {
+            if (session != null) {
+                session.close();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
