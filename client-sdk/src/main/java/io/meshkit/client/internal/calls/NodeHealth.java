@@ -52,6 +52,7 @@ final class NodeHealth {
     private final AtomicBoolean ticking = new AtomicBoolean();
     private volatile Status status = Status.SERVING;
     private volatile boolean heard;
+    private volatile boolean reached;
     private volatile long streamIntervalNanos = STREAM_INTERVAL_NANOS;
     private volatile long probedNanos;
 
@@ -103,6 +104,12 @@ final class NodeHealth {
     /** Something has arrived from the node, so a probe that is late is only queued behind it. */
     void heard() {
         heard = true;
+        reached = true;
+    }
+
+    /** Whether the node has ever answered. If not, a call to it first has to wait for a connection. */
+    boolean wasReached() {
+        return reached;
     }
 
     /** The node has answered a call. One that cannot serve still answers some, so only a probe brings that one back. */
@@ -178,6 +185,7 @@ final class NodeHealth {
         probing = false;
         status = result.status();
         if (status != Status.SILENT) {
+            reached = true;
             context.latency().add(now - probedNanos);
             streamIntervalNanos = Math.max(STREAM_INTERVAL_NANOS, result.intervalNanos());
         }

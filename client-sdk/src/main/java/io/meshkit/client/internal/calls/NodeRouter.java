@@ -71,7 +71,8 @@ public final class NodeRouter {
         }
         List<Candidate> left = candidates(tried);
         Collections.rotate(left, next.getAndIncrement());
-        left.sort(Comparator.comparing(Candidate::status));
+        // First attempts open the connections to all nodes. A later attempt is late already, and avoids a handshake.
+        left.sort(Comparator.comparing(Candidate::status).thenComparing(each -> !tried.isEmpty() && !each.reached()));
         for (Candidate candidate : left) {
             AttemptPermit permit = candidate.node().enter();
             if (permit != null) {
@@ -81,7 +82,7 @@ public final class NodeRouter {
         return null;
     }
 
-    private record Candidate(NodeChannel node, Status status) {}
+    private record Candidate(NodeChannel node, Status status, boolean reached) {}
 
     /** The nodes that are left to try. Silent ones count only if no other node can be asked. */
     private List<Candidate> candidates(Set<NodeChannel> tried) {
@@ -91,7 +92,7 @@ public final class NodeRouter {
             Status status = node.health().status();
             anyAnswers |= status != Status.SILENT && node.isOpen();
             if (!tried.contains(node)) {
-                left.add(new Candidate(node, status));
+                left.add(new Candidate(node, status, node.health().wasReached()));
             }
         }
         if (anyAnswers) {

@@ -128,6 +128,20 @@ class NodeHealthTest {
     }
 
     @Test
+    void hedgedAttempt_prefersANodeThatHasAnsweredBefore() {
+        call(CORDON, CallSettings.DEFAULT.withNode("c"));
+        pass(0);
+        a.stuck = true;
+        calls.dialer("b").routesAfter = Duration.ofSeconds(3);
+
+        for (int i = 0; i < 3; i++) {
+            CompletableFuture<String> release = call(OwnershipServiceGrpc.getReleaseShardsMethod());
+            pass(200);
+            assertThat(release).isCompletedWithValue("c");
+        }
+    }
+
+    @Test
     void claim_isHedgedLater_whenAnswersAreUsuallySlow() {
         a.stuck = true;
         CompletableFuture<String> first = call(OwnershipServiceGrpc.getClaimShardsMethod());
