@@ -2,7 +2,9 @@ package io.meshkit.server.watch;
 
 import io.meshkit.v1.AuditEntry;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -106,6 +108,20 @@ final class Feed {
     synchronized @Nullable FeedItem get(long revision) {
         FeedItem item = ring[slot(revision)];
         return item != null && item.revision() == revision ? item : null;
+    }
+
+    /** The topics of the revisions after the first one, up to the last; null if some of them are not in the feed. */
+    @Nullable
+    Set<String> topics(long after, long last) {
+        Set<String> topics = new HashSet<>();
+        for (long revision = after + 1; revision <= last; revision++) {
+            FeedItem item = get(revision);
+            if (item == null) {
+                return null;
+            }
+            topics.addAll(item.topics());
+        }
+        return topics;
     }
 
     synchronized long bytes() {

@@ -2,6 +2,8 @@ package io.meshkit.server.watch;
 
 import io.meshkit.api.RegistryException;
 import io.meshkit.server.verbs.waiting.Waits;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -13,16 +15,16 @@ import org.slf4j.LoggerFactory;
 /**
  * A thread that sends the feed to its share of the watchers.
  *
- * <p>It visits all of them whenever something has happened; a watcher whose receiver is not ready costs only a check.
- * Signals that arrive during a pass or a rest count as one.
+ * <p>A pass visits the watchers that have a topic of the new revisions, and those that were woken. At intervals it visits
+ * all, for bookmarks and to check their rights. Signals that arrive during a pass or a rest count as one.
  */
 final class Pump {
     private static final Logger LOG = LoggerFactory.getLogger(Pump.class);
 
-    /** The longest sleep without a signal, and so the longest delay of a bookmark. */
+    /** The time between two visits of all watchers, and so the longest delay of a bookmark. */
     private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** The same without watchers. */
+    /** The longest sleep without watchers. */
     private static final long UNUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     /** A rest is this many times as long as the pass before it, up to {@link #REST_MAX_NANOS}. */
@@ -34,10 +36,16 @@ final class Pump {
     private static final long REST_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     private final WatchHub hub;
-    private final Set<Watcher> watchers = ConcurrentHashMap.newKeySet();
+    private final Watchers watchers = new Watchers();
+    private final Set<Watcher> woken = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean signalled = new AtomicBoolean();
     private final Thread thread;
     private volatile boolean resting;
+
+    /** For each revision up to this one, the watchers that have one of its topics were visited. */
+    private volatile long dispatched;
+
+    private long visitedAllNanos = System.nanoTime();
 
     Pump(WatchHub hub, int number) {
         this.hub = hub;
@@ -50,6 +58,12 @@ final class Pump {
 
     void add(Watcher watcher) {
         watchers.add(watcher);
+        wake(watcher);
+    }
+
+    /** Has the watcher visited soon, because it is new or has ended, or because its receiver became ready. */
+    void wake(Watcher watcher) {
+        woken.add(watcher);
         signal();
     }
 
@@ -60,7 +74,7 @@ final class Pump {
         }
     }
 
-    /** Signals that a watcher was added or has ended, or that a receiver became ready. */
+    /** Asks for a pass. */
     void signal() {
         // The order matters: the pump checks the signal after its rest, so a signal set before reading {@code resting}
         // is not lost.
@@ -71,21 +85,22 @@ final class Pump {
 
     long lagMax(long newest) {
         long lag = 0;
-        for (Watcher watcher : watchers) {
-            lag = Math.max(lag, newest + 1 - watcher.next());
+        for (Watcher watcher : watchers.all()) {
+            lag = Math.max(lag, newest + 1 - watcher.nextAfter(dispatched));
         }
         return lag;
     }
 
     void close(RegistryException reason) {
-        watchers.forEach(watcher -> watcher.fail(reason));
+        watchers.all().forEach(watcher -> watcher.fail(reason));
         signal();
     }
 
     private void run() {
         while (!hub.isClosed()) {
             if (!signalled.getAndSet(false)) {
-                LockSupport.parkNanos(watchers.isEmpty() ? UNUSED_NANOS : IDLE_NANOS);
+                LockSupport.parkNanos(
+                        watchers.isEmpty() ? UNUSED_NANOS : visitedAllNanos + IDLE_NANOS - System.nanoTime());
                 signalled.set(false);
             }
             try {
@@ -93,17 +108,34 @@ final class Pump {
             } catch (RuntimeException e) {
                 LOG.error("failed to read the current revision", e);
             }
-            boolean more = false;
             long now = System.nanoTime();
-            for (Watcher watcher : watchers) {
-                more |= turn(watcher, now);
-            }
-            if (more) {
-                signalled.set(true);
-            } else {
+            if (!pass(now)) {
                 rest(System.nanoTime() - now);
             }
         }
+    }
+
+    /** @return whether a watcher needs another turn at once */
+    private boolean pass(long now) {
+        List<Watcher> due = new ArrayList<>(woken);
+        due.forEach(woken::remove);
+        long newest = hub.feed().newest();
+        Set<String> topics = now - visitedAllNanos < IDLE_NANOS ? hub.feed().topics(dispatched, newest) : null;
+        if (topics == null) {
+            visitedAllNanos = now;
+            due = watchers.all();
+        } else {
+            due.addAll(watchers.of(topics));
+        }
+        boolean more = false;
+        for (Watcher watcher : due) {
+            if (turn(watcher, now)) {
+                wake(watcher);
+                more = true;
+            }
+        }
+        dispatched = newest;
+        return more;
     }
 
     /**
@@ -129,8 +161,12 @@ final class Pump {
             return false;
         }
         try {
-            return switch (watcher.pump(hub.feed(), now, hub.metrics())) {
+            return switch (watcher.pump(hub.feed(), dispatched, now, hub.metrics())) {
                 case IDLE -> false;
+                case UNSYNCED -> {
+                    woken.add(watcher);
+                    yield false;
+                }
                 case MORE -> true;
                 case READ -> {
                     hub.read(watcher, this);

@@ -150,14 +150,14 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         return new Ticket();
     }
 
-    /** Serves the watcher from now on. @return the pump to signal when its receiver becomes ready */
-    Pump add(Watcher watcher) {
+    /** Serves the watcher from now on. @return what to run when its receiver becomes ready or has gone */
+    Runnable add(Watcher watcher) {
         Pump pump = pumps.get(Math.floorMod(System.identityHashCode(watcher), PUMPS));
         pump.add(watcher);
         if (closed) {
             watcher.fail(shuttingDown());
         }
-        return pump;
+        return () -> pump.wake(watcher);
     }
 
     /** Serves the watcher from the store, on another thread. */
@@ -182,7 +182,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         } finally {
             catchUps.release();
             watcher.endReading();
-            pump.signal();
+            pump.wake(watcher);
         }
     }
 

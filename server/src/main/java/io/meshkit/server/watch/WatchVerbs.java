@@ -105,7 +105,7 @@ public final class WatchVerbs {
         private @Nullable Message request;
         private WatchHub.@Nullable Ticket ticket;
         private @Nullable Watcher watcher;
-        private @Nullable Pump pump;
+        private Runnable wake = () -> {};
 
         Call(VerbRule rule, ServerCall<Message, EncodedMessage> call) {
             this.rule = rule;
@@ -151,14 +151,12 @@ public final class WatchVerbs {
             watcher = begins;
             call.sendHeaders(new Metadata());
             begins.open(begun.opened());
-            pump = hub.add(begins);
+            wake = hub.add(begins);
         }
 
         @Override
         public void onReady() {
-            if (pump != null) {
-                pump.signal();
-            }
+            wake.run();
         }
 
         @Override
@@ -171,9 +169,7 @@ public final class WatchVerbs {
             if (watcher != null) {
                 watcher.cancelled();
             }
-            if (pump != null) {
-                pump.signal();
-            }
+            wake.run();
             if (ticket != null) {
                 ticket.close();
             }

@@ -38,6 +38,9 @@ final class Watcher {
     /** The next revision to check; other threads read it to compute the lag. */
     private volatile long next;
 
+    /** Whether its last turn left no revision to check. */
+    private volatile boolean caughtUp;
+
     private volatile boolean ended;
     /** While the initial state is incomplete, the key of the last record sent. */
     private byte[] statePlace;
@@ -92,6 +95,15 @@ final class Watcher {
         return next;
     }
 
+    /**
+     * The next revision that can concern it.
+     *
+     * @param dispatched the watcher has had a turn after each revision up to this one that has one of its topics
+     */
+    long nextAfter(long dispatched) {
+        return caughtUp ? Math.max(next, dispatched + 1) : next;
+    }
+
     boolean hasEnded() {
         return ended;
     }
@@ -111,20 +123,33 @@ final class Watcher {
     enum Turn {
         /** Nothing until something happens. */
         IDLE,
+        /** It is waiting for the revision at which it counts as synced, whatever the topics of that revision are. */
+        UNSYNCED,
         /** There is more in the feed. */
         MORE,
         /** The next part must be read from the store; the watcher is reserved for that reader. */
         READ
     }
 
-    /** Sends what the feed has for this watcher, as far as the receiver accepts it. */
-    synchronized Turn pump(Feed feed, long nowNanos, WatchMetrics metrics) {
+    /**
+     * Sends what the feed has for this watcher, as far as the receiver accepts it.
+     *
+     * @param dispatched as in {@link #nextAfter}
+     */
+    synchronized Turn pump(Feed feed, long dispatched, long nowNanos, WatchMetrics metrics) {
         if (ended || reading) {
             return Turn.IDLE;
         }
         // Read before the rights are checked, so that nothing applied after a revocation is sent.
         long newest = feed.newest();
         checkRights(nowNanos);
+        next = nextAfter(dispatched);
+        Turn turn = advance(feed, newest, nowNanos, metrics);
+        caughtUp = !stateMissing && next > newest;
+        return turn == Turn.IDLE && caughtUp && !synced ? Turn.UNSYNCED : turn;
+    }
+
+    private Turn advance(Feed feed, long newest, long nowNanos, WatchMetrics metrics) {
         if (!stateMissing && next <= newest && feed.isQuietFrom(next, filter.topics())) {
             next = newest + 1;
         }

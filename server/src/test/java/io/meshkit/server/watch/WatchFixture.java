@@ -110,7 +110,7 @@ final class WatchFixture implements AutoCloseable {
                 () -> 0,
                 System.nanoTime());
         watcher.open(begun.opened());
-        sink.onReady = hub.add(watcher)::signal;
+        sink.onReady = hub.add(watcher);
         return sink;
     }
 

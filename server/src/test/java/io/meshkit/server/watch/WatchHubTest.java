@@ -243,6 +243,34 @@ class WatchHubTest {
     }
 
     @Test
+    void watchersOfOtherRoles_skipRevisions_butNeverOneOfTheirOwn() {
+        node.close();
+        node = new WatchFixture(new WatchLimits(10, 1_000, 1 << 20, 2, Duration.ofHours(1)));
+        List<RecordingSink> sinks = IntStream.range(0, 10)
+                .mapToObj(role -> node.watch(
+                        WatchPeersRequest.newBuilder().setRole("role-" + role).build()))
+                .toList();
+        Await.until(() -> sinks.stream().allMatch(RecordingSink::hasSynced));
+        sinks.getFirst().ready = false;
+
+        for (int revision = 1; revision <= 200; revision++) {
+            node.register("peer-" + revision, "role-" + revision % 10);
+        }
+        Await.until(() -> sinks.getLast().revisions().size() == 20);
+        sinks.getFirst().ready = true;
+
+        Await.until(() -> node.hub.lagMax() == 0);
+        for (int i = 0; i < sinks.size(); i++) {
+            int role = i;
+            assertThat(sinks.get(role).revisions())
+                    .isEqualTo(revisions(1, 200).stream()
+                            .filter(revision -> revision % 10 == role)
+                            .toList());
+        }
+        assertThat(node.metrics.catchUps()).isZero();
+    }
+
+    @Test
     void resume_afterAnyMessage_continuesWithoutAGap() {
         RecordingSink first = node.watch(from(WatchStart.WATCH_START_NOW));
         for (int i = 0; i < 20; i++) {

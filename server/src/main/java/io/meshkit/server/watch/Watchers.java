@@ -1,0 +1,46 @@
+package io.meshkit.server.watch;
+
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/** The watchers of one pump, by the topics of their filters. Thread: any number. */
+final class Watchers {
+    private final Set<Watcher> all = new LinkedHashSet<>();
+    private final SetMultimap<String, Watcher> byTopic = LinkedHashMultimap.create();
+
+    /** The apply thread reads this, and must not wait for the lock. */
+    private volatile boolean empty = true;
+
+    synchronized void add(Watcher watcher) {
+        all.add(watcher);
+        watcher.filter().topics().forEach(topic -> byTopic.put(topic, watcher));
+        empty = false;
+    }
+
+    synchronized void remove(Watcher watcher) {
+        all.remove(watcher);
+        watcher.filter().topics().forEach(topic -> byTopic.remove(topic, watcher));
+        empty = all.isEmpty();
+    }
+
+    boolean isEmpty() {
+        return empty;
+    }
+
+    synchronized List<Watcher> all() {
+        return new ArrayList<>(all);
+    }
+
+    /** The watchers that a change with these topics can match. A watcher is listed once for each topic that it has. */
+    synchronized List<Watcher> of(Set<String> topics) {
+        List<Watcher> found = new ArrayList<>();
+        for (String topic : topics) {
+            found.addAll(byTopic.get(topic));
+        }
+        return found;
+    }
+}
