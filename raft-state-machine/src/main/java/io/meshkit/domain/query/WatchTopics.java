@@ -1,6 +1,7 @@
 package io.meshkit.domain.query;
 
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.services.Selection;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.Peer;
@@ -39,11 +40,29 @@ public final class WatchTopics {
             topics.add(ofNode(shard.getOwnerNodeId()));
             topics.add(ofNode(shard.getHolder().getNodeId()));
         } else if (record.hasPeer()) {
-            Peer peer = record.getPeer();
-            topics.add(ofRole(peer.getRole()));
-            topics.add(ofCluster(peer.getClusterId()));
-            peer.getMeta().getLabelsMap().forEach((key, value) -> topics.add(ofLabel(key, value)));
+            addGroups(record.getPeer(), topics);
         }
+    }
+
+    private static void addGroups(Peer peer, List<String> topics) {
+        topics.add(ofRole(peer.getRole()));
+        topics.add(ofCluster(peer.getClusterId()));
+        peer.getMeta().getLabelsMap().forEach((key, value) -> topics.add(ofLabel(key, value)));
+    }
+
+    /** The topics of all groups that the peer is in. */
+    public static List<String> of(Peer peer) {
+        List<String> topics = new ArrayList<>(List.of(PEER));
+        addGroups(peer, topics);
+        return topics;
+    }
+
+    /** A topic of all peers that belong to the service. */
+    public static String of(Selection service) {
+        return ofPeers(ListPeersRequest.newBuilder()
+                .setRole(service.role())
+                .setLabelSelector(service.service().getLabelSelector())
+                .build());
     }
 
     /** A topic of all peers that the valid request matches. */

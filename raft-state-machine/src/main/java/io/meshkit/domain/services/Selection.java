@@ -48,6 +48,11 @@ public final class Selection {
         return service;
     }
 
+    /** The role of its peers; empty if they can have any. */
+    public String role() {
+        return role;
+    }
+
     /** The prefix of index rows that lead to all peers of the service; empty if there is no such index. */
     Optional<byte[]> index(StoreView view) {
         return Rows.narrowest(view, PeerIndexes.prefixes(view, "", role, selector));

@@ -18,6 +18,7 @@ import io.meshkit.v1.Cluster;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.Service;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,12 +38,10 @@ public final class ServiceSources {
         List<Instance> instances = new ArrayList<>();
         Consumer<Peer> add =
                 peer -> Optional.ofNullable(selection.instance(peer)).ifPresent(instances::add);
-        selection
-                .index(view)
+        candidates(view, selection)
                 .ifPresentOrElse(
-                        prefix -> Rows.names(view, prefix)
-                                .forEach(id -> add.accept(
-                                        Objects.requireNonNull(PeerKind.PEER.get(view, PeerKind.PEER.ref(id))))),
+                        ids -> ids.forEach(id ->
+                                add.accept(Objects.requireNonNull(PeerKind.PEER.get(view, PeerKind.PEER.ref(id))))),
                         () -> forEach(view, PeerKind.PEER, add));
         return record == null && instances.isEmpty()
                 ? null
@@ -51,6 +50,11 @@ public final class ServiceSources {
                         instances,
                         clusters(view),
                         holders(view, selection.service().getShardNamespace()));
+    }
+
+    /** The ids of all peers of the service, and perhaps of others; empty if no index leads to them. */
+    public static Optional<Collection<String>> candidates(StoreView view, Selection selection) {
+        return selection.index(view).map(prefix -> Rows.names(view, prefix));
     }
 
     public static ClusterOrder clusters(StoreView view) {

@@ -4,8 +4,11 @@ import static io.meshkit.domain.records.PeerKind.PEER;
 import static io.meshkit.domain.records.ServiceKind.SERVICE;
 
 import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.HashMultimap;
 import com.google.common.collect.Multiset;
+import com.google.common.collect.SetMultimap;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.query.WatchTopics;
 import io.meshkit.domain.services.ClusterOrder;
 import io.meshkit.domain.services.Instance;
 import io.meshkit.domain.services.Resolution;
@@ -43,6 +46,10 @@ public final class Catalog {
 
     private final Map<String, Resolution> resolved = new ConcurrentSkipListMap<>();
     private final Map<String, Members> records = new HashMap<>();
+    /** The names of the service records, by the topic of their peers. */
+    private final SetMultimap<String, String> recordsByTopic = HashMultimap.create();
+
+    private final SetMultimap<String, String> recordsByNamespace = HashMultimap.create();
     private final Map<String, Members> roles = new HashMap<>();
     private ClusterOrder clusters = new ClusterOrder(List.of());
     private volatile long revision;
@@ -93,19 +100,15 @@ public final class Catalog {
             ServiceSources.forEach(view, SERVICE, service -> changes.services.add(service.getName()));
         }
         Set<String> changed = new HashSet<>(changes.services);
-        changes.services.forEach(records::remove);
+        changes.services.forEach(this::removeRecord);
         changes.peers.forEach(id -> putPeer(id, PEER.get(view, PEER.ref(id)), changed));
         changes.services.forEach(name ->
-                Optional.ofNullable(SERVICE.get(view, SERVICE.ref(name))).ifPresent(this::putRecord));
+                Optional.ofNullable(SERVICE.get(view, SERVICE.ref(name))).ifPresent(record -> putRecord(view, record)));
         if (changes.all || changes.clusters) {
             clusters = ServiceSources.clusters(view);
             changed.addAll(resolved.keySet());
         }
-        records.forEach((name, members) -> {
-            if (changes.namespaces.contains(members.selection().service().getShardNamespace())) {
-                changed.add(name);
-            }
-        });
+        changes.namespaces.forEach(namespace -> changed.addAll(recordsByNamespace.get(namespace)));
         changed.forEach(name -> resolve(view, name));
         revision = StateMeta.revision(view);
         return changed;
@@ -137,11 +140,16 @@ public final class Catalog {
                         roles.remove(role);
                     }
                 });
-        records.forEach((name, members) -> {
-            if (members.put(id, peer)) {
-                changed.add(name);
-            }
-        });
+        Stream.of(before, peer)
+                .filter(Objects::nonNull)
+                .flatMap(state -> WatchTopics.of(state).stream())
+                .distinct()
+                .flatMap(topic -> recordsByTopic.get(topic).stream())
+                .forEach(name -> {
+                    if (Objects.requireNonNull(records.get(name)).put(id, peer)) {
+                        changed.add(name);
+                    }
+                });
     }
 
     private void countSuffixes(String id, boolean added) {
@@ -155,10 +163,24 @@ public final class Catalog {
         }
     }
 
-    private void putRecord(Service record) {
+    private void putRecord(StoreView view, Service record) {
         Members members = new Members(new Selection(record));
-        peers.forEach(members::put);
+        // The view can be ahead of the changes. Only a peer as it is known here has the topics by which it leaves
+        // again.
+        ServiceSources.candidates(view, members.selection())
+                .orElse(peers.keySet())
+                .forEach(id -> members.put(id, peers.get(id)));
         records.put(record.getName(), members);
+        recordsByTopic.put(WatchTopics.of(members.selection()), record.getName());
+        recordsByNamespace.put(record.getShardNamespace(), record.getName());
+    }
+
+    private void removeRecord(String name) {
+        Members members = records.remove(name);
+        if (members != null) {
+            recordsByTopic.remove(WatchTopics.of(members.selection()), name);
+            recordsByNamespace.remove(members.selection().service().getShardNamespace(), name);
+        }
     }
 
     private void resolve(StoreView view, String name) {

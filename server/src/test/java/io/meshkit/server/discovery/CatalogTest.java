@@ -1,0 +1,118 @@
+package io.meshkit.server.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.domain.Commands;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.services.Instance;
+import io.meshkit.server.verbs.FakeReplica;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.LabelPeerRequest;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PutServiceRequest;
+import io.meshkit.v1.RaiseFeatureLevelRequest;
+import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.Service;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class CatalogTest {
+    private final FakeReplica replica = new FakeReplica();
+    private final Catalog catalog = new Catalog();
+
+    @BeforeEach
+    void raiseLevel() {
+        apply(Commands.ofSystem(
+                RaiseFeatureLevelRequest.newBuilder()
+                        .setLevel(FeatureLevel.NEWEST)
+                        .build(),
+                "meshkit:upkeep"));
+    }
+
+    @AfterEach
+    void close() {
+        replica.close();
+    }
+
+    private void apply(Command command) {
+        CommandOutcome outcome = replica.apply(Commands.withRequestId(command, "r" + replica.index()));
+        assertThat(outcome.hasRejection()).as(outcome.toString()).isFalse();
+    }
+
+    private void service(String name, String role, String selector) {
+        Service.Builder service =
+                Service.newBuilder().setName(name).setRole(role).setLabelSelector(selector);
+        apply(Commands.wrap(PutServiceRequest.newBuilder().setService(service).build(), "ann"));
+    }
+
+    private void register(String id, String role) {
+        apply(Commands.wrap(
+                RegisterPeerRequest.newBuilder()
+                        .setPeer(Peer.newBuilder().setId(id).setRole(role))
+                        .build(),
+                "ann"));
+    }
+
+    private void tier(String id, String tier) {
+        apply(Commands.wrap(
+                LabelPeerRequest.newBuilder().setId(id).putSet("tier", tier).build(), "ann"));
+    }
+
+    private Set<String> update(List<String> peers, List<String> services) {
+        CatalogChanges changes = new CatalogChanges();
+        changes.peers.addAll(peers);
+        changes.services.addAll(services);
+        try (StoreSnapshot view = replica.snapshot()) {
+            return catalog.update(view, changes);
+        }
+    }
+
+    private List<String> members(String service) {
+        return catalog.service(service).instances().stream()
+                .map(Instance::peerId)
+                .toList();
+    }
+
+    @Test
+    void changedPeer_joinsAndLeavesServices_whateverTheySelectBy() {
+        service("by-role", "web", "tier=gold");
+        service("by-label", "", "tier=gold");
+        service("by-set", "", "tier in (gold,silver)");
+        service("other", "db", "");
+        register("p", "web");
+        update(List.of("p"), List.of("by-role", "by-label", "by-set", "other"));
+
+        tier("p", "gold");
+        assertThat(update(List.of("p"), List.of())).containsExactlyInAnyOrder("by-role", "by-label", "by-set");
+        assertThat(members("by-label")).containsExactly("p");
+
+        tier("p", "silver");
+        assertThat(update(List.of("p"), List.of())).containsExactlyInAnyOrder("by-role", "by-label");
+        assertThat(members("by-label")).isEmpty();
+
+        service("by-label", "", "tier=silver");
+        update(List.of(), List.of("by-label"));
+        assertThat(members("by-label")).containsExactly("p");
+        tier("p", "bronze");
+        assertThat(update(List.of("p"), List.of())).containsExactlyInAnyOrder("by-label", "by-set");
+    }
+
+    @Test
+    void serviceIsReadWhileAPeerMatchesBriefly_thePeerDoesNotStay() {
+        register("p", "web");
+        update(List.of("p"), List.of());
+        service("gold", "", "tier=gold");
+        tier("p", "gold");
+        update(List.of(), List.of("gold"));
+
+        tier("p", "silver");
+        update(List.of("p"), List.of());
+
+        assertThat(members("gold")).isEmpty();
+    }
+}
