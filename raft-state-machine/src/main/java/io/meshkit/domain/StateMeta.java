@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.PeerIndexes;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.ErrorDetail;
@@ -82,6 +83,11 @@ public final class StateMeta {
     /** The number of records and leases by kind, sorted by kind; a kind without any may be missing. */
     public static List<StateRow.RecordCount> counts(StoreView view) {
         return StateRows.read(view).getCountsList();
+    }
+
+    /** The limits on the number of records and leases. */
+    public static DomainLimits limits(StoreView view) {
+        return DomainLimits.DEFAULTS.withPeersMax(StateRows.read(view).getPeersMax());
     }
 
     /** Encoded size of the journal. */

@@ -55,6 +55,7 @@ import io.meshkit.v1.ResignRequest;
 import io.meshkit.v1.RewindLogTimeRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import io.meshkit.v1.Services;
+import io.meshkit.v1.SetPeerLimitRequest;
 import io.meshkit.v1.SettleLeasesRequest;
 import io.meshkit.v1.Shards;
 import io.meshkit.v1.Snapshots;
@@ -78,6 +79,7 @@ class CommandsTest {
             ForgetExpiredRequest.getDescriptor(),
             RemoveLeftPeersRequest.getDescriptor(),
             RewindLogTimeRequest.getDescriptor(),
+            SetPeerLimitRequest.getDescriptor(),
             RecoverRequest.getDescriptor(),
             RaiseFeatureLevelRequest.getDescriptor(),
             SeedAccessRequest.getDescriptor(),

@@ -82,7 +82,13 @@ public final class CommandContext {
     }
 
     public DomainLimits limits() {
-        return limits;
+        return limits.withPeersMax(counters.peersMax);
+    }
+
+    /** Sets the limit on peers, and records a change in the audit history. */
+    public void limitPeers(long peersMax) {
+        isEvent |= peersMax != counters.peersMax;
+        counters.peersMax = peersMax;
     }
 
     /** The rules for config documents. */

@@ -37,6 +37,9 @@ public final class FeatureLevel {
     public static final int RELEASE_AFTER_CLAIM = 3;
     /** Peers are indexed by role, by label and by the time they left. Those that left long ago can be removed. */
     public static final int PEER_INDEXES = 3;
+    /** The limit on peers can be changed. */
+    public static final int PEER_LIMIT = 3;
+
     /** Config documents can be larger, and their last versions outlive the journal. */
     public static final int CONFIG_FILES = 3;
     /** A region remembers revoked tokens, and when the holder of a renewed certificate joined. */

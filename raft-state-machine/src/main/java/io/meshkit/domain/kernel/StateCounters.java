@@ -43,6 +43,9 @@ final class StateCounters {
     /** Revision of the last change of a quota; 0 if there was none, and then namespaces are not counted. */
     long quotaRevision;
 
+    /** 0 if the limit on peers was never set. */
+    long peersMax;
+
     int featureLevel;
     String featureVersion;
     int firstFeatureLevel;
@@ -83,6 +86,7 @@ final class StateCounters {
         accessRevision = row.getAccessRevision();
         policyRevision = row.getPolicyRevision();
         quotaRevision = row.getQuotaRevision();
+        peersMax = row.getPeersMax();
         featureLevel = FeatureLevel.of(row);
         featureVersion = row.getFeatureVersion();
         firstFeatureLevel = row.getFirstFeatureLevel();
@@ -113,6 +117,7 @@ final class StateCounters {
         accessRevision = other.accessRevision;
         policyRevision = other.policyRevision;
         quotaRevision = other.quotaRevision;
+        peersMax = other.peersMax;
         featureLevel = other.featureLevel;
         featureVersion = other.featureVersion;
         firstFeatureLevel = other.firstFeatureLevel;
@@ -210,7 +215,8 @@ final class StateCounters {
                 .setAuditBaseHash(auditBaseHash)
                 .setAccessRevision(accessRevision)
                 .setPolicyRevision(policyRevision)
-                .setQuotaRevision(quotaRevision);
+                .setQuotaRevision(quotaRevision)
+                .setPeersMax(peersMax);
         if (featureLevel > FeatureLevel.FIRST) {
             row.setFeatureLevel(featureLevel).setFeatureVersion(featureVersion).setFirstFeatureLevel(firstFeatureLevel);
         }

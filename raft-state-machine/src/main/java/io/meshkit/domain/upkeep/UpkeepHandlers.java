@@ -16,6 +16,7 @@ import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RemoveLeftPeersRequest;
 import io.meshkit.v1.RewindLogTimeRequest;
+import io.meshkit.v1.SetPeerLimitRequest;
 import io.meshkit.v1.UpkeepResponse;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -35,6 +36,10 @@ public final class UpkeepHandlers {
                         (request, check) -> {},
                         (context, request) -> ExpiredApprovals.sweep(context)),
                 new Upkeep<>(RemoveLeftPeersRequest.getDefaultInstance(), LeftPeers::check, LeftPeers::remove),
+                new Upkeep<>(
+                        SetPeerLimitRequest.getDefaultInstance(),
+                        UpkeepHandlers::check,
+                        (context, request) -> context.limitPeers(request.getPeersMax())),
                 new Upkeep<>(
                         RewindLogTimeRequest.getDefaultInstance(),
                         UpkeepHandlers::check,
@@ -97,6 +102,10 @@ public final class UpkeepHandlers {
 
     private static void check(RewindLogTimeRequest request, Check check) {
         check.that(request.getTimeMs() > 0, "timeMs", "the time is " + request.getTimeMs(), "a time after 1970");
+    }
+
+    private static void check(SetPeerLimitRequest request, Check check) {
+        check.that(request.getPeersMax() > 0, "peersMax", "the limit is " + request.getPeersMax(), "a number ≥ 1");
     }
 
     private static void raise(CommandContext context, RaiseFeatureLevelRequest request) {

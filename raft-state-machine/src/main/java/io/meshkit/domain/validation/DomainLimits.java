@@ -5,7 +5,7 @@ package io.meshkit.domain.validation;
  *
  * <p>Part of the replicated semantics, not of a node's configuration: two replicas with different limits would decide
  * the same log differently. Changing a default therefore needs a new log format or a replicated setting. The record
- * exists so that tests can reach a limit; production uses {@link #DEFAULTS}.
+ * exists so that tests can reach a limit; production uses {@link #DEFAULTS}, with the limit on peers that the state has.
  *
  * @param dedupeRetentionMs     how long an outcome answers retries, in log time; > 0
  * @param dedupeSweepPerCommand expired outcomes removed per command, on average; ≥ 2, or they would pile up
@@ -215,6 +215,27 @@ public record DomainLimits(
         require(leasesMax >= 1, "leasesMax");
         require(accessRecordsMax >= 1, "accessRecordsMax");
         require(transactionBytesMax >= 1, "transactionBytesMax");
+    }
+
+    /**
+     * These limits for a registry of another size, with two leases for each peer.
+     *
+     * @param peers 0 changes nothing
+     */
+    public DomainLimits withPeersMax(long peers) {
+        return peers == 0
+                ? this
+                : new DomainLimits(
+                        dedupeRetentionMs,
+                        dedupeSweepPerCommand,
+                        peers,
+                        clustersMax,
+                        shardsMax,
+                        configsMax,
+                        leadershipsMax,
+                        2 * peers,
+                        accessRecordsMax,
+                        transactionBytesMax);
     }
 
     private static void require(boolean holds, String name) {

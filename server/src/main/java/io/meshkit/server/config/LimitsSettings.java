@@ -59,6 +59,16 @@ final class LimitsSettings {
                             "Connections per listener; more are closed on arrival.")
                     .hazard("each connection takes a file descriptor, so raise the process's limit too"),
             number(
+                            "limits.peers-max",
+                            "peers",
+                            0,
+                            1_000,
+                            1_000_000,
+                            "Peers that the registry holds. It holds twice as many leases, and four times as many"
+                                    + " certificates. The leader's setting applies, and the quorum stores it.")
+                    .zero("keep the quorum's limit, which is 100,000 at first")
+                    .whileRunning(),
+            number(
                     "limits.streams-per-connection-max",
                     "streams",
                     256,
@@ -140,7 +150,8 @@ final class LimitsSettings {
                 (int) values.number("limits.requests-in-flight-max"),
                 (int) values.number("limits.session-calls-max"),
                 (int) values.number("limits.session-frame-calls-max"),
-                values.number("limits.idle-timeout-ms"));
+                values.number("limits.idle-timeout-ms"),
+                values.number("limits.peers-max"));
     }
 
     static Http3Options http3(Effective values, List<String> problems) {

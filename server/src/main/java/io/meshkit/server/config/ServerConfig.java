@@ -111,7 +111,8 @@ public record ServerConfig(
             int requestsInFlightMax,
             int sessionCallsMax,
             int sessionFrameCallsMax,
-            long idleTimeoutMs) {}
+            long idleTimeoutMs,
+            long peersMax) {}
 
     /**
      * The host's part of the transport policy.

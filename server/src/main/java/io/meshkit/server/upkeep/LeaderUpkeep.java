@@ -21,8 +21,10 @@ import io.meshkit.v1.Binding;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
+import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
+import io.meshkit.v1.SetPeerLimitRequest;
 import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
@@ -35,8 +37,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the state while this node leads: starts a new quorum at the newest feature level, installs the quorum's
- * key, imports the access file of the first start, compacts the journal, and removes expired approvals and peers
- * that left long ago.
+ * key, imports the access file of the first start, sets the limit on peers, compacts the journal, and removes expired
+ * approvals and peers that left long ago.
  *
  * <p>Checks at intervals, and proposes at most one command at a time, so that upkeep never crowds out a mutation.
  * Thread: its own.
@@ -56,6 +58,7 @@ public final class LeaderUpkeep implements AutoCloseable {
     private final String clusterId;
     private final Supplier<Retention> retention;
     private final Supplier<PeerRetention> peers;
+    private final LongSupplier peersMax;
     private final SeedAccessRequest seed;
     private final RestoreFile restore;
     private final LongSupplier intervalMs;
@@ -67,6 +70,7 @@ public final class LeaderUpkeep implements AutoCloseable {
 
     /**
      * @param clusterId  the quorum's id
+     * @param peersMax   as in the setting {@code limits.peers-max}
      * @param seed       the first access records; without bindings if there are none
      * @param restore    the file by which the owner of the machine restores access
      * @param intervalMs between two checks of the state; > 0
@@ -77,13 +81,14 @@ public final class LeaderUpkeep implements AutoCloseable {
             String clusterId,
             Supplier<Retention> retention,
             Supplier<PeerRetention> peers,
+            LongSupplier peersMax,
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
             CheckedClock clock,
             String version) {
-        LeaderUpkeep upkeep =
-                new LeaderUpkeep(replica, clusterId, retention, peers, seed, restore, intervalMs, clock, version);
+        LeaderUpkeep upkeep = new LeaderUpkeep(
+                replica, clusterId, retention, peers, peersMax, seed, restore, intervalMs, clock, version);
         upkeep.thread.start();
         return upkeep;
     }
@@ -93,6 +98,7 @@ public final class LeaderUpkeep implements AutoCloseable {
             String clusterId,
             Supplier<Retention> retention,
             Supplier<PeerRetention> peers,
+            LongSupplier peersMax,
             SeedAccessRequest seed,
             RestoreFile restore,
             LongSupplier intervalMs,
@@ -102,6 +108,7 @@ public final class LeaderUpkeep implements AutoCloseable {
         this.clusterId = clusterId;
         this.retention = retention;
         this.peers = peers;
+        this.peersMax = peersMax;
         this.seed = seed;
         this.restore = restore;
         this.intervalMs = intervalMs;
@@ -193,6 +200,15 @@ public final class LeaderUpkeep implements AutoCloseable {
                 if (restored.isPresent()) {
                     return restored.get();
                 }
+            }
+            long limit = peersMax.getAsLong();
+            if (limit > 0
+                    && StateMeta.featureLevel(view) >= FeatureLevel.PEER_LIMIT
+                    && limit != StateMeta.limits(view).peersMax()) {
+                return SetPeerLimitRequest.newBuilder()
+                        .setOptions(MutationOptions.newBuilder().setReason("limits.peers-max is " + limit))
+                        .setPeersMax(limit)
+                        .build();
             }
             OptionalLong keepFrom = retention.get().keepFrom(view, clock.settledMillis());
             if (keepFrom.isPresent()) {

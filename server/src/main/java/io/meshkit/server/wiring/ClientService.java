@@ -310,6 +310,7 @@ public final class ClientService {
                 node.clusterId(),
                 live.value("journal", now -> Retention.of(now.journal())),
                 live.value("peers that have left", now -> PeerRetention.of(now.leases())),
+                node.liveNumber("limit on peers", now -> now.limits().peersMax()),
                 node.principals().hasAdmin() ? node.principals().seed() : SeedAccessRequest.getDefaultInstance(),
                 new RestoreFile(config.accessFile(), config.dataDirectory(), clock::millis),
                 node.liveNumber("journal check", now -> now.journal().checkIntervalMs()),

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
 import io.meshkit.domain.Commands;
+import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.records.ApprovalKind;
 import io.meshkit.domain.rows.Rows;
 import io.meshkit.server.access.RestoreFile;
@@ -19,6 +21,7 @@ import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DrainPeerRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PutActionPolicyRequest;
+import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,6 +35,7 @@ class LeaderUpkeepTest {
     private static final long TTL_MS = 60_000;
 
     private final FakeReplica replica = new FakeReplica();
+    private final AtomicLong peersMax = new AtomicLong();
     private final AtomicLong clockMs = new AtomicLong(1_000);
 
     @BeforeEach
@@ -79,6 +83,7 @@ class LeaderUpkeepTest {
                 "c",
                 () -> new Retention(0, 0, 0),
                 () -> new PeerRetention("false", 1_000),
+                peersMax::get,
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 5,
@@ -98,6 +103,33 @@ class LeaderUpkeepTest {
         try (LeaderUpkeep upkeep = upkeep()) {
             assertThat(upkeep).isNotNull();
             Await.until(() -> approvals() == 0);
+        }
+    }
+
+    private long peersMax() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return StateMeta.limits(view).peersMax();
+        }
+    }
+
+    @Test
+    void peerLimit_isSetOnceTheFeatureLevelAllowsIt() throws Exception {
+        peersMax.set(250_000);
+        pass(TTL_MS + 2_000);
+        try (LeaderUpkeep upkeep = upkeep()) {
+            assertThat(upkeep).isNotNull();
+            // Approvals are removed after the limit is checked.
+            Await.until(() -> approvals() == 0);
+            assertThat(peersMax()).isEqualTo(100_000);
+
+            replica.apply(Commands.withRequestId(
+                    Commands.ofSystem(
+                            RaiseFeatureLevelRequest.newBuilder()
+                                    .setLevel(FeatureLevel.PEER_LIMIT)
+                                    .build(),
+                            "meshkit:upkeep"),
+                    "raise"));
+            Await.until(() -> peersMax() == 250_000);
         }
     }
 

@@ -152,6 +152,7 @@ class RetentionTest {
                 CLUSTER,
                 () -> new Retention(50, 0, 0),
                 () -> new PeerRetention("false", 1_000),
+                () -> 0,
                 SeedAccessRequest.getDefaultInstance(),
                 NO_RESTORE,
                 () -> 10,

@@ -10,6 +10,7 @@ import io.meshkit.server.disk.DirectorySize;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.StateRow.RecordCount;
+import java.util.Objects;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
@@ -26,7 +27,7 @@ public final class CapacityMetrics {
     /** @param config the one in force, which can change */
     public static void register(MetricRegistry registry, Replica replica, Supplier<ServerConfig> config) {
         CapacityMetrics metrics = new CapacityMetrics(registry, replica);
-        CapacityVerbs.limits(DomainLimits.DEFAULTS).forEach(metrics::records);
+        CapacityVerbs.limits(DomainLimits.DEFAULTS).keySet().forEach(metrics::records);
         metrics.journal(() -> config.get().journal());
         metrics.gauge(
                 "meshkit_data_bytes", () -> DirectorySize.bytes(config.get().dataDirectory()));
@@ -38,7 +39,7 @@ public final class CapacityMetrics {
                 () -> config.get().raft().timeouts().electionMin().toMillis() / 1e3);
     }
 
-    private void records(String kind, long max) {
+    private void records(String kind) {
         String label = "{kind=\"" + kind + "\"}";
         state(
                 "meshkit_records" + label,
@@ -46,7 +47,10 @@ public final class CapacityMetrics {
                         .filter(count -> count.getKind().equals(kind))
                         .mapToLong(RecordCount::getRecords)
                         .sum());
-        gauge("meshkit_records_max" + label, () -> max);
+        state(
+                "meshkit_records_max" + label,
+                view -> Objects.requireNonNull(
+                        CapacityVerbs.limits(StateMeta.limits(view)).get(kind)));
     }
 
     private void journal(Supplier<ServerConfig.Journal> journal) {

@@ -79,7 +79,7 @@ public final class CapacityVerbs {
             for (RecordCount count : StateMeta.counts(view)) {
                 counts.put(count.getKind(), count.getRecords());
             }
-            limits(DomainLimits.DEFAULTS)
+            limits(StateMeta.limits(view))
                     .forEach((kind, max) -> capacity.addRecords(RecordCapacity.newBuilder()
                             .setKind(kind)
                             .setRecords(counts.getOrDefault(kind, 0L))
