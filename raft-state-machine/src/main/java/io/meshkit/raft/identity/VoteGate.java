@@ -18,8 +18,11 @@ import org.jspecify.annotations.Nullable;
  * number.
  */
 public final class VoteGate {
-    /** By this time the members that were asked together with those that opened the gate have answered. */
-    static final long OBJECTION_MS = 5_000;
+    /**
+     * By this time the members that were asked together with those that opened the gate have answered. It must end well
+     * before {@link IncarnationAnnouncer} asks the others again.
+     */
+    static final long OBJECTION_MS = 3_000;
 
     private final LongSupplier nanoTime;
     private final Set<NodeId> knowing = new HashSet<>();

@@ -2,6 +2,7 @@ package io.meshkit.raft.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
@@ -12,10 +13,13 @@ import io.meshkit.raft.PeerRpc;
 import io.meshkit.raft.ratis.TestQuorum;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -23,12 +27,14 @@ class IncarnationAnnouncerTest {
     private static final NodeId SELF = TestQuorum.node(1);
     private static final NodeId QUICK = TestQuorum.node(2);
     private static final NodeId SLOW = TestQuorum.node(3);
+    private static final CompletableFuture<GreetingReply> ACCEPTS =
+            CompletableFuture.completedFuture(GreetingReply.NO_OBJECTION);
 
     private final CompletableFuture<GreetingReply> slowReply = new CompletableFuture<>();
-    private final VoteGate gate = new VoteGate(SELF, false, () -> 0);
+    private long nowNanos;
+    private final VoteGate gate = new VoteGate(SELF, false, () -> nowNanos);
 
-    @Test
-    void gate_staysClosedUntilTheSlowerMemberHasAnsweredOrFailed() {
+    private IncarnationAnnouncer announcer(Map<NodeId, CompletableFuture<GreetingReply>> replies) {
         Membership members = new Membership(
                 Stream.of(SELF, QUICK, SLOW)
                         .map(id -> Member.voter(id, id.value(), 1))
@@ -36,19 +42,37 @@ class IncarnationAnnouncerTest {
                 false,
                 0);
         gate.attach(() -> List.of(Set.of(SELF, QUICK, SLOW)));
-        PeerRpc peers = new Replies(
-                Map.of(QUICK, CompletableFuture.completedFuture(GreetingReply.NO_OBJECTION), SLOW, slowReply));
+        return new IncarnationAnnouncer(
+                SELF,
+                Incarnations.none(0).next(1),
+                gate,
+                new Replies(replies),
+                () -> members,
+                (by, entry) -> {},
+                (by, why) -> gate.stale(false));
+    }
 
-        new IncarnationAnnouncer(
-                        SELF,
-                        Incarnations.none(0).next(1),
-                        gate,
-                        peers,
-                        () -> members,
-                        (by, entry) -> {},
-                        (by, why) -> {})
-                .sweep(0);
+    @Test
+    void objectionOfAMemberThatWasDownWhenTheGateOpened_isIgnored() {
+        Map<NodeId, CompletableFuture<GreetingReply>> replies = new HashMap<>(Map.of(QUICK, ACCEPTS, SLOW, slowReply));
+        IncarnationAnnouncer announcer = announcer(replies);
+        announcer.sweep(nowNanos);
+        nowNanos = TimeUnit.MILLISECONDS.toNanos(50);
+        slowReply.completeExceptionally(new IOException("connection refused"));
 
+        replies.put(
+                SLOW,
+                CompletableFuture.completedFuture(
+                        new GreetingReply(Optional.of("an old copy"), Acknowledgement.NONE, Optional.empty())));
+        nowNanos = TimeUnit.SECONDS.toNanos(5);
+        announcer.sweep(nowNanos);
+
+        assertThat(gate.isOpen()).isTrue();
+    }
+
+    @Test
+    void gate_staysClosedUntilTheSlowerMemberHasAnsweredOrFailed() {
+        announcer(Map.of(QUICK, ACCEPTS, SLOW, slowReply)).sweep(0);
         assertThat(gate.isOpen()).isFalse();
         slowReply.completeExceptionally(new IOException("no answer"));
         assertThat(gate.isOpen()).isTrue();
