@@ -165,8 +165,8 @@ public final class Catalog {
 
     private void putRecord(StoreView view, Service record) {
         Members members = new Members(new Selection(record));
-        // The view can be ahead of the changes. Only a peer as it is known here has the topics by which it leaves
-        // again.
+        // The view can be ahead of the changes. Use the peers as they are known here, because their topics decide when
+        // they leave.
         ServiceSources.candidates(view, members.selection())
                 .orElse(peers.keySet())
                 .forEach(id -> members.put(id, peers.get(id)));
