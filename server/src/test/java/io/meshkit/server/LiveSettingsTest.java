@@ -72,6 +72,7 @@ class LiveSettingsTest {
 
     private static final Map<String, String> TEXTS = Map.of(
             "listen.cors-origins", "https://console.example.org",
+            "limits.peers-max", "200000",
             "authentication.jwt.audience", "others",
             "authentication.jwt.algorithms", "ES384",
             "authentication.jwt.principal-claim", "email",
