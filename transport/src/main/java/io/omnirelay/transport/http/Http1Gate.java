@@ -34,9 +34,6 @@ import org.jspecify.annotations.Nullable;
  * <p>What waits is bounded by one read buffer: reading pauses while anything waits.
  */
 final class Http1Gate extends ChannelDuplexHandler {
-    /** How long a caller may still send after the last answer, before the connection is cut. */
-    private static final Duration LINGER = Duration.ofSeconds(1);
-
     private final TransportLimits limits;
     private final Deque<Object> waiting = new ArrayDeque<>();
 
@@ -176,7 +173,7 @@ final class Http1Gate extends ChannelDuplexHandler {
         if (ssl != null) {
             ssl.closeOutbound();
         }
-        startTimer(ctx, LINGER, ctx::close);
+        startTimer(ctx, LingeringClose.LINGER, ctx::close);
     }
 
     private void startTimer(ChannelHandlerContext ctx, Duration delay, Runnable action) {

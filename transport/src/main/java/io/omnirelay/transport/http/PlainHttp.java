@@ -6,12 +6,10 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.channel.ChannelPromise;
-import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.util.ReferenceCountUtil;
 import java.nio.charset.StandardCharsets;
 import java.util.Date;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Tells a client that sends plain HTTP to a TLS port what is wrong, before TLS refuses the connection. Stands first on
@@ -20,9 +18,7 @@ import java.util.concurrent.TimeUnit;
  * <p>One for each connection.
  */
 public final class PlainHttp extends ChannelDuplexHandler {
-    /** How long the caller may still send before the connection is cut: a cut at once could destroy the answer. */
-    private static final long LINGER_MS = 1_000;
-
+    private final LingeringClose lingering = new LingeringClose(LingeringClose.LINGER);
     private final String advice;
     private boolean answered;
 
@@ -68,9 +64,8 @@ public final class PlainHttp extends ChannelDuplexHandler {
 
     @Override
     public void close(ChannelHandlerContext ctx, ChannelPromise promise) {
-        if (answered && ctx.channel().isActive() && ctx.channel() instanceof DuplexChannel channel) {
-            channel.shutdownOutput();
-            ctx.executor().schedule(() -> ctx.close(promise), LINGER_MS, TimeUnit.MILLISECONDS);
+        if (answered) {
+            lingering.close(ctx, promise);
         } else {
             ctx.close(promise);
         }

@@ -109,7 +109,12 @@ final class ProtocolSelector extends ApplicationProtocolNegotiationHandler {
                             }
                         }),
                         new Http2Idle(codec));
-        channel.attr(DRAIN).set(channel::close);
+        channel.attr(DRAIN).set(() -> {
+            if (channel.pipeline().get(LingeringClose.class) == null) {
+                channel.pipeline().addFirst(new LingeringClose(LingeringClose.LINGER));
+            }
+            channel.close();
+        });
     }
 
     /** Asks the caller, after an early answer, to stop sending without calling it an error. */
