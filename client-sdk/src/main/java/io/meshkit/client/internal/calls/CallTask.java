@@ -269,8 +269,16 @@ public final class CallTask<Q extends Message, R extends Message>
             return true;
         }
         PermitQueue permits = context.permits();
+        Runnable released = () -> {
+            // The timer below may be late, and an attempt without time would only pass the permit on to the next call.
+            if (deadlineNanos - context.nanoTime() > 0) {
+                attempt();
+            } else {
+                giveUp(router.nextOpen(only));
+            }
+        };
         Waiter waiter =
-                permits.await(router, only, this::attempt, () -> !router.isClosed(only) || regionRoute.needsReroute());
+                permits.await(router, only, released, () -> !router.isClosed(only) || regionRoute.needsReroute());
         if (waiter == null) {
             return false;
         }

@@ -111,6 +111,14 @@ final class NodeBackoff {
         scheduler.later(opened, pause);
     }
 
+    /** The attempt ran out of time. A node that is away stays away, and any other node is not affected. */
+    void timedOut(long attempt) {
+        Failure known = why;
+        if (known != null) {
+            missed(attempt, known);
+        }
+    }
+
     /** The attempt has ended; without news, another one may find out. */
     void left(long attempt) {
         synchronized (this) {

@@ -187,11 +187,14 @@ public final class NodeChannel {
         }
         health.failed(failure.connected() ? NodeHealth.Status.SUSPECT : NodeHealth.Status.SILENT);
         transport.failed(route, failure.connected());
-        if (failure.connected()) {
-            backoff.connected(attempt);
-        } else {
+        if (!failure.connected()) {
             channels.resetBackoff();
             backoff.missed(attempt, failure);
+        } else if (failure.code() == ErrorCode.DEADLINE_EXCEEDED) {
+            // The time may have run out before there was a connection.
+            backoff.timedOut(attempt);
+        } else {
+            backoff.connected(attempt);
         }
     }
 

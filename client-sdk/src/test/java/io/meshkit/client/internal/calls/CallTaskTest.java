@@ -3,6 +3,7 @@ package io.meshkit.client.internal.calls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.CallObserver;
@@ -161,6 +162,37 @@ class CallTaskTest {
         first.cancel(true);
         assertThat(dialer.attempts).isEqualTo(4);
         assertThat(second).isNotDone();
+    }
+
+    @Test
+    void attemptTimesOutWithoutAConnection_theOtherCallsKeepWaiting() {
+        FakeCalls calls = new FakeCalls("a");
+        Dialer dialer = calls.dialer("a");
+        dialer.away = true;
+        many(calls, 100);
+        calls.time.pass(Duration.ZERO);
+        dialer.refusal = Status.DEADLINE_EXCEEDED;
+
+        calls.time.pass(Duration.ofSeconds(2));
+
+        assertThat(dialer.attempts - 100).as("one attempt after each pause").isBetween(1, 12);
+    }
+
+    @Test
+    void releasedAtTheDeadline_makesNoAttemptAndSaysWhy() {
+        FakeCalls calls = new FakeCalls("a");
+        Dialer dialer = calls.dialer("a");
+        dialer.away = true;
+        CompletableFuture<?> first = call(calls, SETTINGS);
+        dialer.refusesAfter = Duration.ofSeconds(5);
+        calls.time.pass(Duration.ofSeconds(1));
+        calls.time.later(() -> first.cancel(true), Duration.ofSeconds(2).toNanos());
+        CompletableFuture<?> waiting = call(calls, SETTINGS.withDeadline(Duration.ofSeconds(2)));
+
+        calls.time.pass(Duration.ofSeconds(2));
+
+        assertThat(failure(waiting).code()).isEqualTo(ErrorCode.NO_QUORUM);
+        assertThat(failure(waiting)).hasMessageContaining("refused");
     }
 
     @Test

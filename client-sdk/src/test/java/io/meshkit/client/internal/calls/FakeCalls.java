@@ -126,6 +126,7 @@ final class FakeCalls implements CallContext {
         boolean silent;
 
         Duration refusesAfter = Duration.ZERO;
+        Status refusal = Status.UNAVAILABLE.withCause(new ConnectException("refused"));
 
         /** How long it takes to set up the transport. */
         Duration routesAfter = Duration.ZERO;
@@ -169,8 +170,7 @@ final class FakeCalls implements CallContext {
                 @Override
                 public void halfClose() {
                     if (away) {
-                        Status refused = Status.UNAVAILABLE.withCause(new ConnectException("refused"));
-                        time.later(() -> close(refused), refusesAfter.toNanos());
+                        time.later(() -> close(refusal), refusesAfter.toNanos());
                     } else if (isProbe && silent) {
                         time.later(
                                 () -> close(Status.DEADLINE_EXCEEDED),

@@ -83,6 +83,27 @@ class NodeBackoffTest {
     }
 
     @Test
+    void timedOut_nodeIsAway_beginsTheNextPause() {
+        backoff.missed(backoff.enter(), REFUSED);
+        time.pass(Duration.ofMillis(10));
+        long scout = backoff.enter();
+        backoff.timedOut(scout);
+        backoff.left(scout);
+        assertThat(backoff.heldNanos()).isEqualTo(20 * MS);
+        assertThat(backoff.why()).isEqualTo(REFUSED);
+    }
+
+    @Test
+    void timedOut_afterItHadAConnection_leavesTheNodeOpen() {
+        backoff.missed(backoff.enter(), REFUSED);
+        time.pass(Duration.ofMillis(10));
+        long scout = backoff.enter();
+        backoff.connected(scout);
+        backoff.timedOut(scout);
+        assertThat(backoff.why()).isNull();
+    }
+
+    @Test
     void left_withoutNews_letsAnotherFindOut() {
         backoff.missed(backoff.enter(), REFUSED);
         time.pass(Duration.ofMillis(10));
