@@ -5,11 +5,18 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** The proposals that wait to be packed into a log entry, bounded in count and bytes. Not thread-safe. */
+/**
+ * The proposals that wait to be packed into a log entry, bounded in count and bytes.
+ *
+ * <p>The leader's decisions about leases go first and are never refused, because keep-alives wait for them. They are
+ * bounded too: each lease has at most one in flight. Not thread-safe.
+ */
 final class ProposalQueue {
     private final RaftLimits limits;
-    private final ArrayDeque<Proposal> queue = new ArrayDeque<>();
+    private final ArrayDeque<Proposal> leases = new ArrayDeque<>();
+    private final ArrayDeque<Proposal> others = new ArrayDeque<>();
     private long bytes;
 
     ProposalQueue(RaftLimits limits) {
@@ -18,19 +25,22 @@ final class ProposalQueue {
 
     /** False if the queue is full. */
     boolean offer(Proposal proposal) {
-        if (queue.size() >= limits.queueCommandsMax() || bytes + proposal.sizeBytes() > limits.queueBytesMax()) {
+        if (proposal.command().hasSettleLeases()) {
+            leases.add(proposal);
+        } else if (size() < limits.queueCommandsMax() && bytes + proposal.sizeBytes() <= limits.queueBytesMax()) {
+            others.add(proposal);
+        } else {
             return false;
         }
-        queue.add(proposal);
         bytes += proposal.sizeBytes();
         return true;
     }
 
-    /** Takes the next entry's proposals, in order of arrival; expired ones go to {@code expired} instead. */
+    /** Takes the next entry's proposals; expired ones go to {@code expired} instead. */
     List<Proposal> nextEntry(long nowNanos, List<Proposal> expired) {
-        List<Proposal> entry = new ArrayList<>(Math.min(queue.size(), limits.entryCommandsMax()));
+        List<Proposal> entry = new ArrayList<>(Math.min(size(), limits.entryCommandsMax()));
         long entryBytes = 0;
-        for (Proposal head = queue.peek(); head != null; head = queue.peek()) {
+        for (Proposal head = peek(); head != null; head = peek()) {
             if (head.expired(nowNanos)) {
                 expired.add(poll());
                 continue;
@@ -49,34 +59,45 @@ final class ProposalQueue {
     /** Removes and returns the proposals past their deadline. */
     List<Proposal> removeExpired(long nowNanos) {
         List<Proposal> expired = new ArrayList<>();
-        for (Iterator<Proposal> all = queue.iterator(); all.hasNext(); ) {
-            Proposal proposal = all.next();
-            if (proposal.expired(nowNanos)) {
-                all.remove();
-                bytes -= proposal.sizeBytes();
-                expired.add(proposal);
+        for (ArrayDeque<Proposal> queue : List.of(leases, others)) {
+            for (Iterator<Proposal> all = queue.iterator(); all.hasNext(); ) {
+                Proposal proposal = all.next();
+                if (proposal.expired(nowNanos)) {
+                    all.remove();
+                    bytes -= proposal.sizeBytes();
+                    expired.add(proposal);
+                }
             }
         }
         return expired;
     }
 
     List<Proposal> removeAll() {
-        List<Proposal> all = new ArrayList<>(queue);
-        queue.clear();
-        bytes = 0;
+        List<Proposal> all = new ArrayList<>(size());
+        while (!isEmpty()) {
+            all.add(poll());
+        }
         return all;
     }
 
     boolean isEmpty() {
-        return queue.isEmpty();
+        return size() == 0;
     }
 
     int size() {
-        return queue.size();
+        return leases.size() + others.size();
+    }
+
+    private ArrayDeque<Proposal> first() {
+        return leases.isEmpty() ? others : leases;
+    }
+
+    private @Nullable Proposal peek() {
+        return first().peek();
     }
 
     private Proposal poll() {
-        Proposal head = queue.remove();
+        Proposal head = first().remove();
         bytes -= head.sizeBytes();
         return head;
     }

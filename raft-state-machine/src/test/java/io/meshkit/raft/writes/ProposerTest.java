@@ -13,6 +13,7 @@ import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.LogEntry;
+import io.meshkit.v1.SettleLeasesRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +80,38 @@ class ProposerTest {
         assertThat(failure.code()).isEqualTo(ErrorCode.OVERLOADED);
         assertThat(failure.detail().hasRetryDelay()).isTrue();
         assertThat(failure.detail().getApplied()).isEqualTo(Applied.APPLIED_NO);
+    }
+
+    @Test
+    void decisionsAboutLeases_passAFullQueueAndKeepTheirOrder() {
+        proposeAll("a", "b");
+        for (int i = 0; i < 10; i++) {
+            assertThat(proposer.propose(TestState.set("q" + i), 1000)).isNotDone();
+        }
+
+        assertThat(proposer.propose(settleLeases("first"), 1000)).isNotDone();
+        assertThat(proposer.propose(settleLeases("second"), 1000)).isNotDone();
+        log.apply(0);
+
+        assertThat(log.principals(2)).containsExactly("first", "second", "q0", "q1");
+    }
+
+    @Test
+    void decisionAboutLeases_expiresInTheQueueLikeAnyCommand() {
+        proposeAll("a", "b");
+        CompletableFuture<CommandOutcome> outcome = proposer.propose(settleLeases("late"), 10);
+
+        proposer.sweep(TimeUnit.MILLISECONDS.toNanos(10));
+
+        assertThat(failureOf(outcome).detail().getApplied()).isEqualTo(Applied.APPLIED_NO);
+        assertThat(proposer.queued()).isZero();
+    }
+
+    private static Command settleLeases(String principal) {
+        return Command.newBuilder()
+                .setPrincipal(principal)
+                .setSettleLeases(SettleLeasesRequest.getDefaultInstance())
+                .build();
     }
 
     @Test
