@@ -36,6 +36,12 @@ final class ClientEndpoints implements AutoCloseable {
      */
     private static final int ENVELOPE_BYTES = 64 * 1024;
 
+    /**
+     * Handshakes take long when a fleet starts. Ending one wastes the work of both sides, and its client comes back at
+     * once, so a short timeout keeps the overload going.
+     */
+    private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(60);
+
     private final OmniRelayServer server;
     private final LongSupplier closeWithinMs;
 
@@ -118,6 +124,7 @@ final class ClientEndpoints implements AutoCloseable {
                 .requestTimeoutMax(Duration.ofMillis(limits.requestTimeoutMs()))
                 .connectionsMax(limits.connectionsMax())
                 .socketsMax(socketsMax)
+                .handshakeTimeout(HANDSHAKE_TIMEOUT)
                 .streamsPerConnectionMax(limits.streamsPerConnectionMax())
                 .requestsInFlightMax(limits.requestsInFlightMax())
                 .sessionCallsMax(limits.sessionCallsMax())

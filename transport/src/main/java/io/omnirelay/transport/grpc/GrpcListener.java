@@ -98,7 +98,7 @@ public final class GrpcListener {
         HandshakeWatch handshakes = new HandshakeWatch(events);
         Set<Channel> open = ConcurrentHashMap.newKeySet();
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
-                .sslContext(tls)
+                .protocolNegotiator(new TlsNegotiator(tls, limits.handshakeTimeout(), executor))
                 .executor(executor)
                 .bossEventLoopGroup(loops.acceptors())
                 .workerEventLoopGroup(loops.workers())
@@ -113,7 +113,9 @@ public final class GrpcListener {
                 .maxInboundMetadataSize(limits.headerBytesMax())
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())
                 .maxRstFramesPerWindow(Http2Floods.RESETS_MAX, Http2Floods.RESETS_WINDOW_S)
-                .handshakeTimeout(limits.handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                // This timeout also covers the client's first HTTP/2 frames.
+                .handshakeTimeout(
+                        limits.handshakeTimeout().plus(limits.headerTimeout()).toMillis(), TimeUnit.MILLISECONDS)
                 .maxConnectionIdle(limits.grpcIdleTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTime(limits.grpcKeepAliveTime().toMillis(), TimeUnit.MILLISECONDS)
                 .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_S, TimeUnit.SECONDS)

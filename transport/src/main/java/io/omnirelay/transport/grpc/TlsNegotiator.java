@@ -1,0 +1,99 @@
+package io.omnirelay.transport.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.SecurityLevel;
+import io.grpc.internal.GrpcAttributes;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiationEvent;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.grpc.netty.InternalProtocolNegotiators;
+import io.grpc.netty.ProtocolNegotiationEvent;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.util.AsciiString;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import javax.net.ssl.SSLHandshakeException;
+
+/**
+ * Sets up TLS on the connections of the gRPC port. grpc-java's own negotiator ends every handshake after Netty's default
+ * of 10 s, whatever handshake timeout the server has.
+ */
+final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private static final AsciiString HTTPS = AsciiString.of("https");
+
+    private final SslContext tls;
+    private final Duration timeout;
+    private final Executor executor;
+
+    /** @param executor checks certificates and signs, so that the I/O threads do not have to */
+    TlsNegotiator(SslContext tls, Duration timeout, Executor executor) {
+        this.tls = tls;
+        this.timeout = timeout;
+        this.executor = executor;
+    }
+
+    @Override
+    public AsciiString scheme() {
+        return HTTPS;
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
+        return new Handshake(InternalProtocolNegotiators.grpcNegotiationHandler(http2));
+    }
+
+    @Override
+    public void close() {}
+
+    private final class Handshake extends ChannelInboundHandlerAdapter {
+        private final ChannelHandler next;
+
+        Handshake(ChannelHandler next) {
+            this.next = next;
+        }
+
+        @Override
+        public void handlerAdded(ChannelHandlerContext ctx) {
+            SslHandler ssl = new SslHandler(tls.newEngine(ctx.alloc()), executor);
+            ssl.setHandshakeTimeoutMillis(timeout.toMillis());
+            ctx.pipeline().addBefore(ctx.name(), null, ssl);
+        }
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
+            if (event instanceof SslHandshakeCompletionEvent handshake) {
+                if (handshake.isSuccess()) {
+                    established(ctx);
+                } else {
+                    ctx.fireExceptionCaught(handshake.cause());
+                }
+            } else if (!(event instanceof ProtocolNegotiationEvent)) {
+                ctx.fireUserEventTriggered(event);
+            }
+        }
+
+        private void established(ChannelHandlerContext ctx) {
+            SslHandler ssl = ctx.pipeline().get(SslHandler.class);
+            if (!ApplicationProtocolNames.HTTP_2.equals(ssl.applicationProtocol())) {
+                ctx.fireExceptionCaught(new SSLHandshakeException("the client did not offer HTTP/2 by ALPN"));
+                return;
+            }
+            Attributes attributes = Attributes.newBuilder()
+                    .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, ctx.channel().localAddress())
+                    .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
+                    .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, ssl.engine().getSession())
+                    .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.PRIVACY_AND_INTEGRITY)
+                    .build();
+            ctx.pipeline().replace(ctx.name(), null, next);
+            ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
+                    InternalProtocolNegotiationEvent.getDefault(), attributes));
+        }
+    }
+}
