@@ -89,6 +89,11 @@ final class Feed {
         return touched.last(topics) < revision;
     }
 
+    /** Whether a watch with these topics is known to see the same records at both revisions. */
+    boolean isSameState(long one, long other, List<String> topics) {
+        return one == other || (Math.max(one, other) <= newest && isQuietFrom(Math.min(one, other) + 1, topics));
+    }
+
     /** The state has reached this revision without announcing the entries, so the feed starts anew after it. */
     synchronized void reached(long revision) {
         if (revision > newest) {

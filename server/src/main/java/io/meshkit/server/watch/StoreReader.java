@@ -6,12 +6,11 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.query.InitialState;
+import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.raft.Replica;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.WatchResponse;
-import io.meshkit.v1.WatchState;
 
 /**
  * Serves one watcher from the store: the next part of its initial state, or revisions that the feed no longer holds.
@@ -22,57 +21,68 @@ final class StoreReader {
     /** Journal rows per snapshot. */
     private static final int ROWS = 1_000;
 
+    private static final long SHARED_STATE_BYTES = 8 << 20;
+
     private final Replica replica;
+    private final Feed feed;
+    private final SharedStates shared;
     private final WatchMetrics metrics;
 
-    StoreReader(Replica replica, WatchMetrics metrics) {
+    StoreReader(Replica replica, Feed feed, WatchMetrics metrics) {
         this.replica = replica;
+        this.feed = feed;
+        this.shared = new SharedStates(feed, SHARED_STATE_BYTES);
         this.metrics = metrics;
     }
 
     /** Reads until the receiver has enough, or until the feed has the next revision. */
-    void serve(Watcher watcher, Feed feed) {
+    void serve(Watcher watcher) {
         while (watcher.isReady() && watcher.isStateMissing()) {
-            try (StoreSnapshot snapshot = replica.snapshot()) {
-                state(watcher, snapshot, feed);
-            }
+            state(watcher);
         }
-        if (watcher.isReady() && !watcher.isStateMissing() && behind(watcher, feed)) {
+        if (watcher.isReady() && !watcher.isStateMissing() && behind(watcher)) {
             metrics.catchUp();
         }
-        while (watcher.isReady() && !watcher.isStateMissing() && behind(watcher, feed)) {
+        while (watcher.isReady() && !watcher.isStateMissing() && behind(watcher)) {
             try (StoreSnapshot snapshot = replica.snapshot()) {
                 changes(watcher, snapshot);
             }
         }
     }
 
-    private static boolean behind(Watcher watcher, Feed feed) {
+    private boolean behind(Watcher watcher) {
         return watcher.next() <= feed.newest() && feed.get(watcher.next()) == null;
     }
 
-    private void state(Watcher watcher, StoreView snapshot, Feed feed) {
+    private void state(Watcher watcher) {
+        StatePiece known = shared.get(watcher.filter(), watcher.statePlace(), watcher.stateRevision());
+        if (known != null) {
+            watcher.state(known);
+            return;
+        }
+        try (StoreSnapshot snapshot = replica.snapshot()) {
+            readState(watcher, snapshot);
+        }
+    }
+
+    private void readState(Watcher watcher, StoreView snapshot) {
+        WatchFilter filter = watcher.filter();
+        long revision = watcher.stateRevision();
         long newest = StateMeta.revision(snapshot);
         // When a fleet starts, undoing everybody else's changes would cost more than reading the state.
-        boolean unchanged = watcher.stateRevision() <= newest
-                && newest <= feed.newest()
-                && feed.isQuietFrom(
-                        watcher.stateRevision() + 1, watcher.filter().topics());
-        switch (HistoricalView.at(snapshot, unchanged ? newest : watcher.stateRevision())) {
+        boolean unchanged = revision <= newest && feed.isSameState(revision, newest, filter.topics());
+        switch (HistoricalView.at(snapshot, unchanged ? newest : revision)) {
             case HistoricalView.Seen.View(StoreView view) -> {
-                InitialState.Piece piece = InitialState.read(view, watcher.filter(), watcher.statePlace());
-                WatchResponse response = WatchResponse.newBuilder()
-                        .setRevision(watcher.stateRevision())
-                        .setState(WatchState.newBuilder().addAllRecords(piece.records()))
-                        .build();
-                watcher.state(response, piece.lastKey(), piece.more());
+                StatePiece piece = new StatePiece(InitialState.read(view, filter, watcher.statePlace()));
+                shared.put(filter, watcher.statePlace(), revision, piece);
+                watcher.state(piece);
             }
             case HistoricalView.Seen.Gone(ErrorDetail error) -> {
                 metrics.compacted();
                 watcher.fail(new RegistryException(error));
             }
-            case HistoricalView.Seen.Ahead(long revision) ->
-                throw new IllegalStateException("the state went back from revision " + revision);
+            case HistoricalView.Seen.Ahead(long ahead) ->
+                throw new IllegalStateException("the state went back from revision " + ahead);
         }
     }
 

@@ -52,10 +52,10 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         this.limits = limits;
         this.metrics = metrics;
         this.replica = replica;
-        this.reader = new StoreReader(replica, metrics);
         this.executor = blocking;
         WatchLimits start = limits.get();
         this.feed = new Feed(start.bufferRevisionsMax(), () -> limits.get().bufferBytesMax());
+        this.reader = new StoreReader(replica, feed, metrics);
         this.catchUps = new Semaphore(start.catchUpsMax());
         for (int i = 0; i < PUMPS; i++) {
             pumps.add(new Pump(this, i));
@@ -172,7 +172,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     private void readNow(Watcher watcher, Pump pump) {
         catchUps.acquireUninterruptibly();
         try {
-            reader.serve(watcher, feed);
+            reader.serve(watcher);
         } catch (RuntimeException e) {
             RegistryException known = Waits.asRegistryException(e);
             if (known.getCause() != null && !closed) {

@@ -219,17 +219,16 @@ final class Watcher {
     }
 
     /** Sends a part of the initial state. */
-    synchronized void state(WatchResponse piece, byte[] place, boolean more) {
+    synchronized void state(StatePiece piece) {
         if (ended) {
             return;
         }
-        int records = piece.getState().getRecordsCount();
-        if (records > 0) {
-            send(EncodedBody.of(piece, "state").withToken(""));
+        if (piece.records() > 0) {
+            send(piece.message(target));
         }
-        stateRecords += records;
-        statePlace = place;
-        stateMissing = more;
+        stateRecords += piece.records();
+        statePlace = piece.lastKey();
+        stateMissing = piece.more();
         syncIfReached();
     }
 

@@ -1,0 +1,59 @@
+package io.meshkit.server.watch;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.meshkit.domain.query.InitialState;
+import io.meshkit.v1.WatchResponse;
+import io.meshkit.v1.WatchState;
+import io.omnirelay.transport.EncodedMessage;
+import io.omnirelay.transport.json.ProtoJson;
+import java.util.List;
+
+/** A piece of an initial state, encoded without its revision so that many watchers can share it. Immutable. */
+final class StatePiece {
+    private final byte[] encoded;
+    private final int records;
+    private final byte[] lastKey;
+    private final boolean more;
+
+    StatePiece(InitialState.Piece piece) {
+        this.encoded = WatchResponse.newBuilder()
+                .setState(WatchState.newBuilder().addAllRecords(piece.records()))
+                .build()
+                .toByteArray();
+        this.records = piece.records().size();
+        this.lastKey = piece.lastKey();
+        this.more = piece.more();
+    }
+
+    int records() {
+        return records;
+    }
+
+    /** The next piece begins after this key. */
+    byte[] lastKey() {
+        return lastKey;
+    }
+
+    /** Whether there is a next piece. */
+    boolean more() {
+        return more;
+    }
+
+    int bytes() {
+        return encoded.length;
+    }
+
+    /** The message for a watcher whose initial state has this revision. */
+    EncodedMessage message(long revision) {
+        WatchResponse head = WatchResponse.newBuilder().setRevision(revision).build();
+        return new EncodedMessage(List.of(head.toByteArray(), encoded), () -> List.of(json(head)), "", "state");
+    }
+
+    private byte[] json(WatchResponse head) {
+        try {
+            return ProtoJson.print(head.toBuilder().mergeFrom(encoded).build());
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("an encoded state cannot be read", e);
+        }
+    }
+}
