@@ -106,11 +106,8 @@ public final class Admission {
         if (kind == Kind.WATCH) {
             return () -> {};
         }
-        take(
-                identity.calls,
-                now.identityCallsMax(),
-                "identity",
-                principal + " has " + now.identityCallsMax() + " calls in flight");
+        int identityMax = kind == Kind.RESERVED ? now.identityCallsWithReserveMax() : now.identityCallsMax();
+        take(identity.calls, identityMax, "identity", principal + " has " + identityMax + " calls in flight");
         try {
             take(
                     calls,

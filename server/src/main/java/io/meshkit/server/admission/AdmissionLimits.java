@@ -9,7 +9,7 @@ import io.meshkit.server.config.ServerConfig;
  * @param identityBurstOps     calls that one identity may make at once after a pause, ≥ 1
  * @param identityCallsMax     calls of one identity being answered at once, ≥ 1
  * @param callsMax             calls of all identities being answered at once, ≥ 1
- * @param reservedPercent      of callsMax, for keep-alives and administration alone
+ * @param reservedPercent      of callsMax, and on top of identityCallsMax, for keep-alives and administration alone
  */
 public record AdmissionLimits(
         long identityOpsPerSecond, long identityBurstOps, int identityCallsMax, int callsMax, int reservedPercent) {
@@ -26,5 +26,10 @@ public record AdmissionLimits(
     /** How many calls may run at once without using the reserve, ≥ 1. */
     int ordinaryCallsMax() {
         return Math.max(1, callsMax - (int) ((long) callsMax * reservedPercent / 100));
+    }
+
+    /** How many calls one identity may have in flight, together with those that use the reserve. */
+    int identityCallsWithReserveMax() {
+        return identityCallsMax + Math.toIntExact(Math.ceilDiv((long) identityCallsMax * reservedPercent, 100));
     }
 }

@@ -52,7 +52,8 @@ final class AdmissionSettings {
                             10,
                             0,
                             90,
-                            "Share of admission.calls-max that is reserved for keep-alives and mesh.admin RPCs.")
+                            "Share of admission.calls-max that is reserved for keep-alives and mesh.admin RPCs. They may"
+                                    + " also exceed admission.identity-calls-max by this share.")
                     .zero("none: under load leases may expire although their holders are alive")
                     .whileRunning(),
             number(

@@ -88,6 +88,21 @@ class AdmissionTest {
     }
 
     @Test
+    void identityAtItsLimit_canStillKeepItsLeasesAlive_butLeavesRoomForOthers() {
+        Admission admission = admission(new AdmissionLimits(0, 1, 15, 100, 10));
+        for (int i = 0; i < 15; i++) {
+            admission.admit("fleet", Kind.ORDINARY);
+        }
+        refusal(admission, "fleet", Kind.ORDINARY);
+
+        admission.admit("fleet", Kind.RESERVED);
+        admission.admit("fleet", Kind.RESERVED);
+
+        refusal(admission, "fleet", Kind.RESERVED);
+        admission.admit("other", Kind.ORDINARY);
+    }
+
+    @Test
     void watches_takeNoPlaceAmongTheCalls() {
         Admission admission = admission(new AdmissionLimits(0, 1, 1, 1, 0));
         admission.admit("a", Kind.WATCH);
