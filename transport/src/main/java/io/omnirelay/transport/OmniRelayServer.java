@@ -255,7 +255,7 @@ public final class OmniRelayServer implements AutoCloseable {
             return this;
         }
 
-        /** Required: runs services and routes, which may block. Not closed by the server. */
+        /** Required: runs services and routes, which may block. It may be a {@link CallScheduler}. Not closed by the server. */
         public Builder executor(Executor value) {
             this.executor = value;
             return this;

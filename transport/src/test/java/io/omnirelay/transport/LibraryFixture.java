@@ -67,6 +67,7 @@ public final class LibraryFixture implements AutoCloseable {
 
     public final OmniRelayServer server;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    public final RecordingScheduler scheduler = new RecordingScheduler(executor);
 
     public LibraryFixture() {
         this(TransportLimits.defaults());
@@ -112,7 +113,7 @@ public final class LibraryFixture implements AutoCloseable {
     OmniRelayServer.Builder builder(TransportLimits limits) {
         return OmniRelayServer.builder()
                 .tls(TestPki.server())
-                .executor(executor)
+                .executor(scheduler)
                 .limits(limits)
                 .events(new Recorder())
                 .route(new Route("/healthz", request -> Route.Response.text(200, "ok")))

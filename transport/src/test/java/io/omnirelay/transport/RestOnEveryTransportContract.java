@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
@@ -69,6 +70,15 @@ public abstract class RestOnEveryTransportContract {
     @AfterAll
     void stopServer() {
         library.close();
+    }
+
+    @Test
+    void call_runsOnTheExecutorThatTheSchedulerChoseForItsMethod() throws Exception {
+        int before = library.scheduler.tasksOf("GetBook");
+
+        assertThat(send(get("get", "/library/books/b1")).status()).isEqualTo(200);
+
+        assertThat(library.scheduler.tasksOf("GetBook")).isGreaterThan(before);
     }
 
     private static Ask get(String name, String path, String... headers) {

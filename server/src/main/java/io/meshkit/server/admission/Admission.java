@@ -2,7 +2,9 @@ package io.meshkit.server.admission;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
+import io.meshkit.options.Scope;
 import io.meshkit.v1.AdmissionCapacity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -33,7 +35,18 @@ public final class Admission {
         /** A stream without an end: counts towards the rate, but not as a call being answered. */
         WATCH,
         /** A keep-alive or administration: no rate, and a reserved share of the calls. */
-        RESERVED
+        RESERVED;
+
+        private static final String KEEP_ALIVE = "meshkit.v1.LeaseService/KeepAlive";
+
+        /** @param scopes by full method name */
+        static Kind of(MethodDescriptor<?, ?> method, Map<String, Scope> scopes) {
+            String name = method.getFullMethodName();
+            if (name.equals(KEEP_ALIVE) || scopes.get(name) == Scope.SCOPE_ADMIN) {
+                return RESERVED;
+            }
+            return method.getType().serverSendsOneMessage() ? ORDINARY : WATCH;
+        }
     }
 
     /** One admitted call. Closing it again does nothing. */

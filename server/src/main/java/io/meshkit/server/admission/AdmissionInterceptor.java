@@ -15,8 +15,6 @@ import java.util.Map;
 
 /** Applies the limits of admission to every call that has a principal. Thread: any number. */
 public final class AdmissionInterceptor implements ServerInterceptor {
-    private static final String KEEP_ALIVE = "meshkit.v1.LeaseService/KeepAlive";
-
     private final Admission admission;
     private final Map<String, Scope> scopes;
 
@@ -36,7 +34,7 @@ public final class AdmissionInterceptor implements ServerInterceptor {
         }
         Admission.Permit permit;
         try {
-            permit = admission.admit(principal.name(), kind(call));
+            permit = admission.admit(principal.name(), Admission.Kind.of(call.getMethodDescriptor(), scopes));
         } catch (RegistryException e) {
             return Errors.refuse(call, e);
         }
@@ -46,16 +44,6 @@ public final class AdmissionInterceptor implements ServerInterceptor {
             permit.close();
             throw e;
         }
-    }
-
-    private Admission.Kind kind(ServerCall<?, ?> call) {
-        String method = call.getMethodDescriptor().getFullMethodName();
-        if (method.equals(KEEP_ALIVE) || scopes.get(method) == Scope.SCOPE_ADMIN) {
-            return Admission.Kind.RESERVED;
-        }
-        return call.getMethodDescriptor().getType().serverSendsOneMessage()
-                ? Admission.Kind.ORDINARY
-                : Admission.Kind.WATCH;
     }
 
     private static final class Closing<Q, R> extends SimpleForwardingServerCall<Q, R> {

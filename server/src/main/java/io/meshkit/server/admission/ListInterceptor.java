@@ -49,7 +49,7 @@ public final class ListInterceptor implements ServerInterceptor {
         };
     }
 
-    private static boolean isList(MethodDescriptor<?, ?> method) {
+    static boolean isList(MethodDescriptor<?, ?> method) {
         return method.getType() == MethodDescriptor.MethodType.UNARY
                 && method.getFullMethodName().contains("/List");
     }

@@ -4,11 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.RegistryException;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
-import java.util.SequencedMap;
-import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -32,12 +28,8 @@ public final class ListQueue {
     private final Supplier<ListLimits> limits;
     private final LongSupplier nanoTime;
     private final Refusals refusals;
-
-    /** By identity; the first one is served next. */
-    private final SequencedMap<String, SequencedSet<Turn>> queues = new LinkedHashMap<>();
-
+    private final FairQueue<Turn> waiting = new FairQueue<>();
     private final Map<String, Long> bytesByIdentity = new HashMap<>();
-    private int waiting;
     private int running;
     private long meanNanos;
     private long bytes;
@@ -50,7 +42,7 @@ public final class ListQueue {
     }
 
     private synchronized int waiting() {
-        return waiting;
+        return waiting.size();
     }
 
     Turn turn(String identity) {
@@ -80,8 +72,7 @@ public final class ListQueue {
                     return CompletableFuture.failedFuture(busy(expectedMs));
                 }
                 wanted = granted;
-                queues.computeIfAbsent(identity, name -> new LinkedHashSet<>()).add(this);
-                waiting++;
+                waiting.add(identity, this);
                 startNext();
             }
             return granted.isDone()
@@ -90,24 +81,15 @@ public final class ListQueue {
                             .exceptionallyCompose(late -> CompletableFuture.failedFuture(busy(waitMaxMs)));
         }
 
-        /** Each other identity gets at most one turn for each of this one's. */
         private long expectedWaitMs() {
-            SequencedSet<Turn> own = queues.get(identity);
-            long ahead = Math.min(waiting, (long) queues.size() * (1 + (own == null ? 0 : own.size())));
             return TimeUnit.NANOSECONDS.toMillis(
-                    ahead * meanNanos / limits.get().runningMax());
+                    waiting.ahead(identity) * meanNanos / limits.get().runningMax());
         }
 
         @Override
         public void release() {
             synchronized (ListQueue.this) {
-                SequencedSet<Turn> own = queues.get(identity);
-                if (own != null && own.remove(this)) {
-                    waiting--;
-                    if (own.isEmpty()) {
-                        queues.remove(identity);
-                    }
-                }
+                waiting.remove(identity, this);
                 if (runs) {
                     runs = false;
                     running--;
@@ -150,13 +132,8 @@ public final class ListQueue {
     }
 
     private void startNext() {
-        while (running < limits.get().runningMax() && !queues.isEmpty()) {
-            Map.Entry<String, SequencedSet<Turn>> first = queues.pollFirstEntry();
-            Turn next = first.getValue().removeFirst();
-            waiting--;
-            if (!first.getValue().isEmpty()) {
-                queues.putLast(first.getKey(), first.getValue());
-            }
+        while (running < limits.get().runningMax() && !waiting.isEmpty()) {
+            Turn next = waiting.removeNext();
             if (next.wanted != null && next.wanted.complete(null)) {
                 next.runs = true;
                 next.sinceNanos = nanoTime.getAsLong();

@@ -21,10 +21,12 @@ final class CallFamilies {
             gauge("meshkit_admission_calls", "Calls in progress."),
             gauge("meshkit_admission_calls_max", "Maximum number of calls in progress."),
             gauge("meshkit_admission_lists_waiting", "Lists that are waiting for their turn."),
+            gauge("meshkit_admission_mutations_waiting", "Mutations that are waiting for their turn."),
+            gauge("meshkit_admission_tasks_waiting", "Steps of calls and TLS handshakes that are waiting for the CPU."),
             gauge("meshkit_admission_identities", "Identities that admission control tracks."),
             counter(
                             "meshkit_admission_refused_total",
-                            "Calls refused by a limit: rate, identity, node, lists or bytes.")
+                            "Calls refused by a limit: rate, identity, node, mutations, lists or bytes.")
                     .by("limit"),
             counter("meshkit_access_denied_total", "Refused attempts.").by("code"),
             counter(

@@ -5,12 +5,15 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Denials;
 import io.meshkit.server.access.Principal;
+import io.meshkit.server.admission.MutationQueue;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.LeaderProposals;
 import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -21,13 +24,14 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * The path of every mutation: request id, stateless validation, then the leader, locally or forwarded once. A dry run
+ * The path of every mutation: its turn in the queue, request id, stateless validation, then the leader, locally or forwarded once. A dry run
  * is not written to the log: it is decided on a snapshot taken after a read barrier.
  *
  * <p>Thread: any number; blocks the caller.
  */
 public final class Mutations {
     private final Replica replica;
+    private final MutationQueue queue;
     private final LeaderProposals proposals;
     private final Barrier barrier;
     private final Supplier<String> requestIds;
@@ -46,6 +50,7 @@ public final class Mutations {
      */
     public Mutations(
             Replica replica,
+            MutationQueue queue,
             LeaderProposals proposals,
             Barrier barrier,
             Supplier<String> requestIds,
@@ -55,6 +60,7 @@ public final class Mutations {
             Denials denials,
             InstantSource clock) {
         this.replica = replica;
+        this.queue = queue;
         this.proposals = proposals;
         this.barrier = barrier;
         this.requestIds = requestIds;
@@ -70,6 +76,17 @@ public final class Mutations {
      * @throws RegistryException if the mutation was rejected, or there is no answer
      */
     Message handle(Verb verb, Message request, Principal principal, Deadline deadline) {
+        // Operators must be able to act on an overloaded quorum.
+        if (verb.rule().getScope() == Scope.SCOPE_ADMIN) {
+            return run(verb, request, principal, deadline);
+        }
+        try (MutationQueue.Turn turn = queue.join(principal.name())) {
+            Waits.await(turn.started(deadline.remainingMs()), deadline);
+            return run(verb, request, principal, deadline);
+        }
+    }
+
+    private Message run(Verb verb, Message request, Principal principal, Deadline deadline) {
         Minting.Minted minted = minting.mint(request, principal);
         Command command = command(minted.request(), principal);
         requireUnderstood(command, deadline);

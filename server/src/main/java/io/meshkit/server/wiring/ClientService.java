@@ -3,6 +3,7 @@ package io.meshkit.server.wiring;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.AccessInterceptor;
 import io.meshkit.server.access.AuthRecheck;
@@ -15,9 +16,11 @@ import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.AdmissionLimits;
+import io.meshkit.server.admission.CallPriorities;
 import io.meshkit.server.admission.ListInterceptor;
 import io.meshkit.server.admission.ListLimits;
 import io.meshkit.server.admission.ListQueue;
+import io.meshkit.server.admission.MutationQueue;
 import io.meshkit.server.bootstrap.AuthorityVerbs;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.compat.ControlServices;
@@ -196,6 +199,8 @@ public final class ClientService {
                         ms -> credentials.awaitKeys(ms) | caughtUp(answers.barrier(), ms),
                         System::nanoTime),
                 clients.denials());
+        CallPriorities priorities = node.closing()
+                .add("priorities of calls", CallPriorities.start(node.executor(), Contract.scopes(), node.metrics()));
         ClientEndpoints endpoints = node.closing()
                 .add(
                         "client ports",
@@ -221,7 +226,7 @@ public final class ClientService {
                                         new ListInterceptor(lists)),
                                 routes(authenticator, discovery),
                                 new TransportMetrics(node.metrics()),
-                                node.executor()));
+                                priorities));
         node.closing().add("serving status", endpoints.watchServing(answers, clock, config));
         node.closing().add("watches", clients.hub());
         node.closing().add("xDS streams", discovery.xds());
@@ -241,8 +246,11 @@ public final class ClientService {
     }
 
     private Mutations mutations(ExperimentGate experiments) {
+        RaftLimits raft = config.raft().limits();
+        int runningMax = raft.entryCommandsMax() * (raft.entriesInFlightMax() + 1);
         return new Mutations(
                 replica,
+                new MutationQueue(runningMax, System::nanoTime, node.metrics()),
                 answers.proposals(),
                 answers.barrier(),
                 RequestIds::next,

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.codahale.metrics.Counter;
+import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
@@ -12,6 +13,7 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;
+import io.meshkit.server.admission.MutationQueue;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.verbs.leader.Barrier;
@@ -35,19 +37,23 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class MutationsTest {
     private static final Principal TESTER = TestAccess.principal("tester", Scope.SCOPE_OPERATE);
+    private static final int QUEUE_RUNNING_MAX = 100;
 
     private final FakeReplica replica = new FakeReplica();
     private final FakeLeader leader = new FakeLeader();
     private final DiskGate disk = new DiskGate("node-1", () -> 1_000, new Counter());
     private final LeaderRetry retry = new LeaderRetry(replica, new LeaderEvents(replica), () -> 500);
     private final AtomicInteger idsMade = new AtomicInteger();
+    private final MutationQueue queue = new MutationQueue(QUEUE_RUNNING_MAX, () -> 0, new MetricRegistry());
     private final Mutations mutations = new Mutations(
             replica,
+            queue,
             new LeaderProposals(replica, leader, retry, new LeaderLog(replica, disk)),
             new Barrier(replica, leader, retry),
             () -> "made-" + idsMade.incrementAndGet(),
@@ -87,6 +93,21 @@ class MutationsTest {
         assertThat(response.getResult().getRevision()).isEqualTo(1);
         assertThat(response.getPeer().getMeta().getUpdatedBy()).isEqualTo("tester");
         assertThat(leader.forwarded).isEmpty();
+    }
+
+    @Test
+    void handle_whileTheQueueIsFull_isRefusedBeforeAnythingIsProposed() {
+        List<MutationQueue.Turn> running = Stream.generate(() -> queue.join("other"))
+                .limit(QUEUE_RUNNING_MAX)
+                .toList();
+
+        RegistryException refusal = failure(Peers.registration("p1"));
+
+        assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
+        assertThat(replica.index()).isZero();
+        running.getFirst().close();
+        assertThat(register(Peers.registration("p1")).getPeer().getId()).isEqualTo("p1");
+        assertThat(register(Peers.registration("p2")).getPeer().getId()).isEqualTo("p2");
     }
 
     @Test

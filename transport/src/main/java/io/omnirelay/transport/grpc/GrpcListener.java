@@ -1,6 +1,9 @@
 package io.omnirelay.transport.grpc;
 
+import io.grpc.Metadata;
 import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
@@ -12,6 +15,7 @@ import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ServerChannel;
 import io.netty.handler.ssl.SslContext;
 import io.omnirelay.transport.BindFailedException;
+import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.http.ConnectionLimit;
@@ -97,9 +101,17 @@ public final class GrpcListener {
         ConnectionLimit connections = new ConnectionLimit(limits, loops, events);
         HandshakeWatch handshakes = new HandshakeWatch(events);
         Set<Channel> open = ConcurrentHashMap.newKeySet();
+        CallScheduler scheduler = CallScheduler.of(executor);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
-                .protocolNegotiator(new TlsNegotiator(tls, limits.handshakeTimeout(), executor))
-                .executor(executor)
+                .protocolNegotiator(new TlsNegotiator(tls, limits.handshakeTimeout(), scheduler.forHandshakes()))
+                // Only the lookup of the method, and the cancellation of a call's context, run on the I/O thread.
+                .directExecutor()
+                .callExecutor(new ServerCallExecutorSupplier() {
+                    @Override
+                    public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
+                        return scheduler.forCall(call.getMethodDescriptor());
+                    }
+                })
                 .bossEventLoopGroup(loops.acceptors())
                 .workerEventLoopGroup(loops.workers())
                 .channelFactory(() -> {

@@ -14,6 +14,7 @@ import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail.Applied;
+import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.NegotiatedTransport.Encoding;
@@ -71,7 +72,7 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
         this.variables = variables;
         this.bodyEncoding = bodyEncoding;
         this.reply = reply;
-        this.serial = new SerialExecutor(executor);
+        this.serial = new SerialExecutor(CallScheduler.of(executor).forCall(method.getMethodDescriptor()));
         ConnectionInfo connection = exchange.head().connection();
         Attributes.Builder builder = Attributes.newBuilder()
                 .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, connection.remote())

@@ -14,6 +14,7 @@ import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionEnd;
 import io.omnirelay.session.v1.SessionFrame;
 import io.omnirelay.session.v1.SessionSettings;
+import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TransportLimits;
 import java.util.ArrayDeque;
@@ -249,7 +250,9 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         }
         call.arm();
         try {
-            service.executor().execute(call);
+            CallScheduler.of(service.executor())
+                    .forCall(call.getMethodDescriptor())
+                    .execute(call);
         } catch (RejectedExecutionException e) {
             call.refuse(Status.UNAVAILABLE.withDescription("The server is not accepting more requests"));
         }

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
+import io.omnirelay.test.v1.InteropEmpty;
 import io.omnirelay.transport.TestPki;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +37,15 @@ abstract class GrpcConformanceContract implements GrpcMessagesContract, GrpcStat
         channel.shutdownNow();
         assertThat(channel.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
         fixture.close();
+    }
+
+    @Test
+    void call_runsOnTheExecutorThatTheSchedulerChoseForItsMethod() {
+        int before = fixture.scheduler.tasksOf("EmptyCall");
+
+        var unused = blocking().emptyCall(InteropEmpty.getDefaultInstance());
+
+        assertThat(fixture.scheduler.tasksOf("EmptyCall")).isGreaterThan(before);
     }
 
     @Override

@@ -26,6 +26,7 @@ import io.omnirelay.test.v1.StreamingOutputResponse;
 import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.OmniRelayServer;
+import io.omnirelay.transport.RecordingScheduler;
 import io.omnirelay.transport.Route;
 import io.omnirelay.transport.TestPki;
 import io.omnirelay.transport.TransportEvents;
@@ -64,6 +65,7 @@ public final class InteropFixture implements AutoCloseable {
     public final AtomicLong floodedBytes = new AtomicLong();
     public final OmniRelayServer server;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
+    public final RecordingScheduler scheduler = new RecordingScheduler(executor);
 
     public InteropFixture() {
         this(TransportLimits.defaults(), Http3Options.defaults(), 0);
@@ -82,7 +84,7 @@ public final class InteropFixture implements AutoCloseable {
         try {
             server = OmniRelayServer.builder()
                     .tls(TestPki.server())
-                    .executor(executor)
+                    .executor(scheduler)
                     .limits(limits)
                     .http3(http3)
                     .httpsPort(httpsPort)

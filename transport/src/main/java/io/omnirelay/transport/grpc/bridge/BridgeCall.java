@@ -19,6 +19,7 @@ import io.grpc.StatusRuntimeException;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
 import io.omnirelay.transport.grpc.wire.GrpcStatus;
@@ -78,7 +79,7 @@ final class BridgeCall<Q, R> extends ServerCall<Q, R> {
         this.stream = stream;
         this.method = method;
         this.requestHeaders = requestHeaders;
-        this.serial = new SerialExecutor(executor);
+        this.serial = new SerialExecutor(CallScheduler.of(executor).forCall(method.getMethodDescriptor()));
         this.decompressor = decompressor(requestHeaders.get(GrpcHeaders.ENCODING));
         ConnectionInfo connection = stream.connection();
         Attributes.Builder builder = Attributes.newBuilder()

@@ -1,0 +1,70 @@
+package io.meshkit.server.admission;
+
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import io.grpc.MethodDescriptor;
+import io.grpc.health.v1.HealthGrpc;
+import io.meshkit.options.Scope;
+import io.meshkit.server.admission.WaitingTasks.Priority;
+import io.omnirelay.transport.CallScheduler;
+import java.util.Map;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Decides what starts first on a busy node: keep-alives, administration, health checks and the later steps of calls that
+ * have started; then small calls; then lists, streams and TLS handshakes. Thread: any number.
+ */
+public final class CallPriorities implements CallScheduler, AutoCloseable {
+    private final TaskPacer pacer;
+    private final Map<String, Scope> scopes;
+
+    private CallPriorities(TaskPacer pacer, Map<String, Scope> scopes) {
+        this.pacer = pacer;
+        this.scopes = Map.copyOf(scopes);
+    }
+
+    /**
+     * @param threads starts a virtual thread for each task
+     * @param scopes  by full method name
+     */
+    public static CallPriorities start(Executor threads, Map<String, Scope> scopes, MetricRegistry metrics) {
+        TaskPacer pacer = new TaskPacer(threads, System::nanoTime);
+        metrics.register("meshkit_admission_tasks_waiting", (Gauge<Integer>) pacer::waiting);
+        pacer.start();
+        return new CallPriorities(pacer, scopes);
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        pacer.execute(Priority.HIGH, task);
+    }
+
+    @Override
+    public Executor forHandshakes() {
+        return task -> pacer.execute(Priority.LOW, task);
+    }
+
+    @Override
+    public Executor forCall(MethodDescriptor<?, ?> method) {
+        Priority first = priority(method, scopes);
+        AtomicBoolean started = new AtomicBoolean();
+        return task -> pacer.execute(started.getAndSet(true) ? Priority.HIGH : first, task);
+    }
+
+    static Priority priority(MethodDescriptor<?, ?> method, Map<String, Scope> scopes) {
+        if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
+            return Priority.HIGH;
+        }
+        return switch (Admission.Kind.of(method, scopes)) {
+            case RESERVED -> Priority.HIGH;
+            case ORDINARY -> ListInterceptor.isList(method) ? Priority.LOW : Priority.NORMAL;
+            case WATCH -> Priority.LOW;
+        };
+    }
+
+    @Override
+    public void close() {
+        pacer.close();
+    }
+}

@@ -1,0 +1,58 @@
+package io.meshkit.server.admission;
+
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.SequencedSet;
+
+/** A queue in which identities take turns, and the elements of one identity keep their order. Not thread-safe. */
+final class FairQueue<T> {
+    /** By identity; the first one is served next. */
+    private final SequencedMap<String, SequencedSet<T>> queues = new LinkedHashMap<>();
+
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    boolean isEmpty() {
+        return size == 0;
+    }
+
+    void add(String identity, T element) {
+        if (queues.computeIfAbsent(identity, name -> new LinkedHashSet<>()).add(element)) {
+            size++;
+        }
+    }
+
+    /** Does nothing if the element is not in the queue. */
+    void remove(String identity, T element) {
+        SequencedSet<T> own = queues.get(identity);
+        if (own != null && own.remove(element)) {
+            size--;
+            if (own.isEmpty()) {
+                queues.remove(identity);
+            }
+        }
+    }
+
+    /** The queue must not be empty. */
+    T removeNext() {
+        Map.Entry<String, SequencedSet<T>> first = queues.pollFirstEntry();
+        T next = first.getValue().removeFirst();
+        size--;
+        if (!first.getValue().isEmpty()) {
+            queues.putLast(first.getKey(), first.getValue());
+        }
+        return next;
+    }
+
+    /** The most elements that are served before a new one of this identity. */
+    long ahead(String identity) {
+        SequencedSet<T> own = queues.get(identity);
+        // Each other identity gets at most one turn for each of this one's.
+        return Math.min(size, (long) queues.size() * (1 + (own == null ? 0 : own.size())));
+    }
+}

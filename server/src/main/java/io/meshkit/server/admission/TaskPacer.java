@@ -1,0 +1,119 @@
+package io.meshkit.server.admission;
+
+import io.meshkit.server.admission.WaitingTasks.Priority;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
+
+/**
+ * Starts a virtual thread for each task of a client, without letting these tasks take all of the scheduler's time.
+ *
+ * <p>The JDK's scheduler has several queues, and a carrier thread stays with one until it is empty. If clients keep a few
+ * of them filled, the threads in the others wait for many seconds, although they may be about to finish a mutation or
+ * to answer another member. So once tasks have been queued for a while, they wait here instead, and start in short
+ * batches. Between two batches their queue is empty, and the carriers turn to the others.
+ *
+ * <p>Thread: any number.
+ */
+final class TaskPacer implements AutoCloseable {
+    /** How long the tasks of clients may keep the scheduler busy without a break. */
+    static final long BUSY_MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    /** Long enough for a carrier to find the queue empty. */
+    private static final long BREAK_NANOS = TimeUnit.MICROSECONDS.toNanos(50);
+
+    static final int BATCH_MIN = 8;
+
+    private final Executor threads;
+    private final LongSupplier nanoTime;
+    private final Thread dispatcher;
+
+    // Guarded by this.
+    private final WaitingTasks waiting = new WaitingTasks();
+    /** Tasks that did not wait here, and have not begun to run. */
+    private int queued;
+
+    private long queuedSinceNanos;
+    private boolean pacing;
+
+    /** @param threads starts a virtual thread for each task */
+    TaskPacer(Executor threads, LongSupplier nanoTime) {
+        this.threads = threads;
+        this.nanoTime = nanoTime;
+        this.dispatcher = Thread.ofPlatform().name("task-pacer").daemon().unstarted(this::dispatch);
+    }
+
+    void start() {
+        dispatcher.start();
+    }
+
+    synchronized int waiting() {
+        return waiting.size();
+    }
+
+    void execute(Priority priority, Runnable task) {
+        synchronized (this) {
+            long now = nanoTime.getAsLong();
+            if (!pacing && queued > 0 && now - queuedSinceNanos > BUSY_MAX_NANOS) {
+                pacing = true;
+                notifyAll();
+            }
+            if (pacing) {
+                waiting.add(priority, task, now);
+                return;
+            }
+            if (queued++ == 0) {
+                queuedSinceNanos = now;
+            }
+        }
+        threads.execute(() -> {
+            begun();
+            task.run();
+        });
+    }
+
+    private synchronized void begun() {
+        queued--;
+    }
+
+    private void dispatch() {
+        int size = BATCH_MIN;
+        Semaphore ended = new Semaphore(0);
+        try {
+            while (true) {
+                List<Runnable> batch = nextBatch(size);
+                long from = nanoTime.getAsLong();
+                batch.forEach(threads::execute);
+                // This task is queued behind the batch.
+                threads.execute(ended::release);
+                ended.acquire();
+                if (nanoTime.getAsLong() - from > BUSY_MAX_NANOS) {
+                    size = Math.max(BATCH_MIN, size / 2);
+                } else if (batch.size() == size) {
+                    size *= 2;
+                }
+                LockSupport.parkNanos(BREAK_NANOS);
+            }
+        } catch (InterruptedException | RejectedExecutionException e) {
+            // The node is shutting down.
+        }
+    }
+
+    private synchronized List<Runnable> nextBatch(int size) throws InterruptedException {
+        while (waiting.size() == 0) {
+            pacing = false;
+            wait();
+        }
+        return waiting.take(size, nanoTime.getAsLong());
+    }
+
+    /** Tasks that are still waiting do not run. */
+    @Override
+    public void close() {
+        dispatcher.interrupt();
+    }
+}

@@ -1,0 +1,84 @@
+package io.meshkit.server.admission;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+
+/** The tasks that wait for the CPU of a busy node, in the order in which they start. Not thread-safe. */
+final class WaitingTasks {
+    /**
+     * Once the oldest task of a priority has waited this long, every second turn goes to the newest one. Otherwise, under
+     * a lasting overload, all calls would start after their callers have given up.
+     */
+    static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    enum Priority {
+        HIGH,
+        NORMAL,
+        LOW
+    }
+
+    /** Every priority gets some turns, because a caller chooses its priority before it is authenticated. */
+    private static final List<Priority> TURNS = List.of(
+            Priority.HIGH,
+            Priority.HIGH,
+            Priority.HIGH,
+            Priority.HIGH,
+            Priority.HIGH,
+            Priority.NORMAL,
+            Priority.NORMAL,
+            Priority.LOW);
+
+    private record Waiting(Runnable task, long sinceNanos) {}
+
+    private static final class Line {
+        final ArrayDeque<Waiting> tasks = new ArrayDeque<>();
+        boolean newest;
+
+        Runnable take(long nowNanos) {
+            newest = !newest && nowNanos - tasks.getFirst().sinceNanos() >= OLD_NANOS;
+            return (newest ? tasks.removeLast() : tasks.removeFirst()).task();
+        }
+    }
+
+    private final Map<Priority, Line> lines = new EnumMap<>(Priority.class);
+    private int size;
+    private int turn;
+
+    WaitingTasks() {
+        for (Priority priority : Priority.values()) {
+            lines.put(priority, new Line());
+        }
+    }
+
+    int size() {
+        return size;
+    }
+
+    void add(Priority priority, Runnable task, long nowNanos) {
+        line(priority).tasks.add(new Waiting(task, nowNanos));
+        size++;
+    }
+
+    /** Removes and returns the next tasks. */
+    List<Runnable> take(int max, long nowNanos) {
+        List<Runnable> taken = new ArrayList<>();
+        while (size > 0 && taken.size() < max) {
+            Line line = line(TURNS.get(turn));
+            turn = (turn + 1) % TURNS.size();
+            if (!line.tasks.isEmpty()) {
+                taken.add(line.take(nowNanos));
+                size--;
+            }
+        }
+        return taken;
+    }
+
+    private Line line(Priority priority) {
+        return Objects.requireNonNull(lines.get(priority));
+    }
+}

@@ -1,0 +1,30 @@
+package io.meshkit.server.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.grpc.MethodDescriptor;
+import io.grpc.health.v1.HealthGrpc;
+import io.meshkit.server.admission.WaitingTasks.Priority;
+import io.meshkit.server.verbs.Contract;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.WatchServiceGrpc;
+import org.junit.jupiter.api.Test;
+
+class CallPrioritiesTest {
+    private static Priority of(MethodDescriptor<?, ?> method) {
+        return CallPriorities.priority(method, Contract.scopes());
+    }
+
+    @Test
+    void keepAlivesGoFirst_thenSmallCalls_thenListsAndWatches() {
+        assertThat(of(LeaseServiceGrpc.getKeepAliveMethod())).isEqualTo(Priority.HIGH);
+        assertThat(of(QuorumServiceGrpc.getTransferLeadershipMethod())).isEqualTo(Priority.HIGH);
+        assertThat(of(HealthGrpc.getCheckMethod())).isEqualTo(Priority.HIGH);
+        assertThat(of(PeerServiceGrpc.getRegisterPeerMethod())).isEqualTo(Priority.NORMAL);
+        assertThat(of(PeerServiceGrpc.getGetPeerMethod())).isEqualTo(Priority.NORMAL);
+        assertThat(of(PeerServiceGrpc.getListPeersMethod())).isEqualTo(Priority.LOW);
+        assertThat(of(WatchServiceGrpc.getWatchPeersMethod())).isEqualTo(Priority.LOW);
+    }
+}

@@ -1,0 +1,57 @@
+package io.meshkit.server.admission;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.server.admission.WaitingTasks.Priority;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class WaitingTasksTest {
+    private final WaitingTasks tasks = new WaitingTasks();
+    private final List<Object> ran = new ArrayList<>();
+
+    private void add(Priority priority, Object name, long nowNanos) {
+        tasks.add(priority, () -> ran.add(name), nowNanos);
+    }
+
+    @Test
+    void higherPriorities_getMoreTurns_andNoneIsLeftOut() {
+        for (Priority priority : List.of(Priority.LOW, Priority.NORMAL, Priority.HIGH)) {
+            for (int i = 0; i < 100; i++) {
+                add(priority, priority, 0);
+            }
+        }
+
+        // Batches of any size continue the same order.
+        for (int i = 0; i < 40; i++) {
+            tasks.take(2, 0).forEach(Runnable::run);
+        }
+
+        assertThat(ran.getFirst()).isEqualTo(Priority.HIGH);
+        assertThat(List.of(Priority.values()))
+                .map(priority -> Collections.frequency(ran, priority))
+                .containsExactly(50, 20, 10);
+        assertThat(tasks.size()).isEqualTo(220);
+    }
+
+    @Test
+    void onePriorityAlone_getsAllTurns_oldestFirst() {
+        List.of("a", "b", "c").forEach(name -> add(Priority.LOW, name, 0));
+
+        tasks.take(10, WaitingTasks.OLD_NANOS - 1).forEach(Runnable::run);
+
+        assertThat(ran).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void oldBacklog_sharesTheTurnsWithTheNewestTasks() {
+        List.of("a", "b", "c").forEach(name -> add(Priority.NORMAL, name, 0));
+        List.of("y", "z").forEach(name -> add(Priority.NORMAL, name, WaitingTasks.OLD_NANOS));
+
+        tasks.take(4, WaitingTasks.OLD_NANOS).forEach(Runnable::run);
+
+        assertThat(ran).containsExactly("z", "a", "y", "b");
+    }
+}

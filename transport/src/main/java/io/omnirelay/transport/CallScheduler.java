@@ -1,0 +1,27 @@
+package io.omnirelay.transport;
+
+import io.grpc.MethodDescriptor;
+import java.util.concurrent.Executor;
+
+/**
+ * An executor for {@link OmniRelayServer.Builder#executor} that decides which work runs first when the server is busy.
+ * Tasks that belong to no call, such as plain routes, are passed to {@link #execute}.
+ *
+ * <p>Its methods are called on I/O threads, and must not block. Thread: any number.
+ */
+public interface CallScheduler extends Executor {
+    /** The executor for all tasks of one call, whichever transport the call uses. */
+    default Executor forCall(MethodDescriptor<?, ?> method) {
+        return this;
+    }
+
+    /** The executor that checks certificates and signs during the TLS handshakes of the gRPC port. */
+    default Executor forHandshakes() {
+        return this;
+    }
+
+    /** The executor itself if it is a scheduler, otherwise a scheduler that passes all tasks to it. */
+    static CallScheduler of(Executor executor) {
+        return executor instanceof CallScheduler scheduler ? scheduler : executor::execute;
+    }
+}
