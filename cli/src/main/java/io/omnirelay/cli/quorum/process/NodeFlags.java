@@ -10,6 +10,7 @@ public final class NodeFlags {
             "-Xmx1g",
             "-XX:+UseCompactObjectHeaders",
             "-XX:+ExitOnOutOfMemoryError",
+            "-XX:GCTimeRatio=4",
             "-XX:MaxHeapFreeRatio=50",
             "-XX:G1PeriodicGCInterval=120000",
             "-XX:-G1UseAdaptiveIHOP",
