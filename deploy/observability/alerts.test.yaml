@@ -544,3 +544,13 @@ tests:
         exp_samples:
           - {labels: '{alertname="MeshkitClockWrong", instance="a"}', value: 1}
           - {labels: '{alertname="MeshkitLogTimeAhead"}', value: 1}
+
+  - name: mutations wait too long for their turn
+    interval: 1m
+    input_series:
+      - {series: 'meshkit_admission_refused_total{job="meshkit", instance="a", limit="mutations"}', values: '0+9x20'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", alertname="MeshkitOverloaded"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="MeshkitOverloaded", instance="a"}', value: 1}
