@@ -89,7 +89,10 @@ final class Feed {
         return touched.last(topics) < revision;
     }
 
-    /** Whether a watch with these topics is known to see the same records at both revisions. */
+    /**
+     * Whether a watch with these topics is known to see the same records at both revisions. A restore does not announce
+     * its records, but it skips revisions, and that counts as a change of every topic.
+     */
     boolean isSameState(long one, long other, List<String> topics) {
         return one == other || (Math.max(one, other) <= newest && isQuietFrom(Math.min(one, other) + 1, topics));
     }
