@@ -75,10 +75,7 @@ public final class ListQueue {
                 waiting.add(identity, this);
                 startNext();
             }
-            return granted.isDone()
-                    ? granted
-                    : granted.orTimeout(waitMaxMs, TimeUnit.MILLISECONDS)
-                            .exceptionallyCompose(late -> CompletableFuture.failedFuture(busy(waitMaxMs)));
+            return Refusals.unlessWithin(granted, waitMaxMs, () -> busy(waitMaxMs));
         }
 
         private long expectedWaitMs() {

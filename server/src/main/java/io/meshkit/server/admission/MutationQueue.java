@@ -80,11 +80,10 @@ public final class MutationQueue {
 
         /** Completes when the mutation may start, or fails with OVERLOADED after at most half of the remaining time. */
         public CompletableFuture<Void> started(long remainingMs) {
-            return started.isDone()
-                    ? started
-                    : started.orTimeout(Math.min(remainingMs / 2, WAIT_MAX_MS), TimeUnit.MILLISECONDS)
-                            .exceptionallyCompose(late -> CompletableFuture.failedFuture(refusals.jittered(
-                                    "mutations", "too many mutations are waiting on this node", RETRY_MS)));
+            return Refusals.unlessWithin(
+                    started,
+                    Math.min(remainingMs / 2, WAIT_MAX_MS),
+                    () -> refusals.jittered("mutations", "too many mutations are waiting on this node", RETRY_MS));
         }
 
         @Override

@@ -3,7 +3,10 @@ package io.meshkit.server.admission;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** Creates and counts the errors of calls that are not admitted. Thread: any number. */
 final class Refusals {
@@ -21,6 +24,15 @@ final class Refusals {
                         ErrorCode.OVERLOADED, message, "try again after the delay, with fewer calls at a time")
                 .setRetryDelay(RegistryException.millis(retryMs))
                 .build());
+    }
+
+    /** Completes when the turn does, or fails with the refusal if that takes too long; the turn then fails too. */
+    static CompletableFuture<Void> unlessWithin(
+            CompletableFuture<Void> turn, long waitMaxMs, Supplier<RegistryException> refusal) {
+        return turn.isDone()
+                ? turn
+                : turn.orTimeout(waitMaxMs, TimeUnit.MILLISECONDS)
+                        .exceptionallyCompose(late -> CompletableFuture.failedFuture(refusal.get()));
     }
 
     /** With a delay of one to two times the given one, so that callers refused together do not return together. */

@@ -24,8 +24,8 @@ import java.time.InstantSource;
 import java.util.function.Supplier;
 
 /**
- * The path of every mutation: its turn in the queue, request id, stateless validation, then the leader, locally or forwarded once. A dry run
- * is not written to the log: it is decided on a snapshot taken after a read barrier.
+ * The path of every mutation: its turn in the queue, request id, stateless validation, then the leader, locally or
+ * forwarded once. A dry run is not written to the log: it is decided on a snapshot taken after a read barrier.
  *
  * <p>Thread: any number; blocks the caller.
  */

@@ -1,7 +1,7 @@
 package io.meshkit.server.watch;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.meshkit.domain.query.InitialState;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.v1.WatchResponse;
 import io.meshkit.v1.WatchState;
 import io.omnirelay.transport.EncodedMessage;
@@ -46,14 +46,12 @@ final class StatePiece {
     /** The message for a watcher whose initial state has this revision. */
     EncodedMessage message(long revision) {
         WatchResponse head = WatchResponse.newBuilder().setRevision(revision).build();
-        return new EncodedMessage(List.of(head.toByteArray(), encoded), () -> List.of(json(head)), "", "state");
+        return new EncodedMessage(List.of(head.toByteArray(), encoded), () -> List.of(json(revision)), "", "state");
     }
 
-    private byte[] json(WatchResponse head) {
-        try {
-            return ProtoJson.print(head.toBuilder().mergeFrom(encoded).build());
-        } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("an encoded state cannot be read", e);
-        }
+    private byte[] json(long revision) {
+        return ProtoJson.print(Bytes.parse(WatchResponse.parser(), encoded).toBuilder()
+                .setRevision(revision)
+                .build());
     }
 }
