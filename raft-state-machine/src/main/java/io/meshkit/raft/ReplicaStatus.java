@@ -4,7 +4,7 @@ package io.meshkit.raft;
  * A member's positions, all inclusive.
  *
  * @param role             leader, follower, candidate or listener
- * @param logEndIndex      last entry in the local log, -1 when empty
+ * @param logEndIndex      last entry that this member has on disk, -1 if there is none
  * @param committedIndex   last entry known to be committed
  * @param appliedIndex     last entry applied
  * @param snapshotIndex    last entry that a restart need not replay

@@ -24,10 +24,9 @@ import org.apache.ratis.util.NetUtils;
 import org.apache.ratis.util.NettyUtils;
 
 /**
- * Opens and accepts the links of one member, with the TLS of its Raft port. They share a thread that is not gRPC's, because
- * an append may wait for Ratis's locks. Thread: any number.
+ * Opens and accepts the links of one member, with the TLS of its Raft port. Thread: any number.
  */
-public final class Links implements AutoCloseable {
+public final class Links {
     private final EventLoopGroup group;
     private final SslContext serverTls;
     private final SslContext clientTls;
@@ -35,10 +34,13 @@ public final class Links implements AutoCloseable {
     private final int frameBytesMax;
     private final long silentMsMax;
 
-    /** @param executor looks up names */
-    public Links(ReplicaConfig config, SslContext serverTls, SslContext clientTls, Executor executor) {
-        // Epoll where there is one, as gRPC chooses: its channels move here.
-        this.group = NettyUtils.newEventLoopGroup("raft-links-" + config.self(), 1, true);
+    /**
+     * @param group    the thread of all links; not one of gRPC's, because an append may wait for Ratis's locks
+     * @param executor looks up names
+     */
+    public Links(
+            ReplicaConfig config, EventLoopGroup group, SslContext serverTls, SslContext clientTls, Executor executor) {
+        this.group = group;
         this.serverTls = serverTls;
         this.clientTls = clientTls;
         this.executor = executor;
@@ -113,10 +115,5 @@ public final class Links implements AutoCloseable {
             }
         });
         return outcome;
-    }
-
-    @Override
-    public void close() {
-        var unused = group.shutdownGracefully(0, 0, TimeUnit.SECONDS);
     }
 }

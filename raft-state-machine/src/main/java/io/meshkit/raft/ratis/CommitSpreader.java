@@ -81,6 +81,18 @@ final class CommitSpreader {
         return appenders.stream().filter(appender -> appender.link().isInUse()).count();
     }
 
+    /** Whether all answering followers have confirmed that the entry is committed. Takes no lock. */
+    boolean isKnownToAll(long committed) {
+        return appenders.stream().noneMatch(appender -> lacks(appender, committed));
+    }
+
+    private static boolean lacks(LeanAppender appender, long committed) {
+        FollowerInfo follower = appender.getFollower();
+        return follower.getCommitIndex() < committed
+                && appender.isRunning()
+                && follower.getLastRpcResponseTime().elapsedTimeMs() < SILENT_MS;
+    }
+
     /**
      * Sends the newest commit index to followers that do not know it, if the log is quiet.
      *
@@ -100,11 +112,8 @@ final class CommitSpreader {
         }
         boolean done = true;
         for (LeanAppender appender : appenders) {
-            FollowerInfo follower = appender.getFollower();
-            if (follower.getCommitIndex() < committed
-                    && appender.isRunning()
-                    && follower.getLastRpcResponseTime().elapsedTimeMs() < SILENT_MS) {
-                done &= follower.getMatchIndex() >= committed && appender.sendCommit();
+            if (lacks(appender, committed)) {
+                done &= appender.getFollower().getMatchIndex() >= committed && appender.sendCommit();
             }
         }
         return done;

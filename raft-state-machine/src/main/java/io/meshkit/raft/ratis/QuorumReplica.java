@@ -42,7 +42,6 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.Nullable;
 
 /** Wires the parts of a {@link RatisReplica} and passes each call to the part that answers it. */
@@ -71,12 +70,12 @@ public final class QuorumReplica implements RatisReplica {
         this.parts = parts;
         this.core = core;
         this.division = core.server().getDivision(RatisSettings.groupId(config));
-        this.leadership = new RatisLeadership(division, core.spreader());
+        this.leadership = new RatisLeadership(division, core.spreader(), core.logThread());
         ChangedAddresses.warn(
                 config.members(), RatisPeers.membership(division.getRaftConf()).members());
         this.admin = new RatisAdmin(core.server(), division, leadership);
         this.proposer = new Proposer(
-                new RatisEntryLog(division, core.proposed(), this::hurry),
+                new RatisEntryLog(division, core.proposed(), core.logThread(), this::hurry),
                 config.limits(),
                 parts.wallClockMs(),
                 System::nanoTime,
@@ -142,6 +141,8 @@ public final class QuorumReplica implements RatisReplica {
         return core.spreader()
                 .link(member)
                 .flatMap(FollowerLink::currentTerm)
+                // Not on the log thread, which must not wait for the barrier's lock.
+                .map(term -> term.whenCompleteAsync((answer, failure) -> {}, core.executor()))
                 .map(term -> term.exceptionallyCompose(ended -> byGrpc.get()))
                 .orElseGet(byGrpc);
     }
@@ -187,6 +188,11 @@ public final class QuorumReplica implements RatisReplica {
             core.close();
             throw new StartupException("the replica could not be started", "see the cause", e);
         }
+    }
+
+    /** For tests. */
+    RaftServer.Division division() {
+        return division;
     }
 
     @Override
@@ -299,7 +305,6 @@ public final class QuorumReplica implements RatisReplica {
     @Override
     public ReplicaStatus status() {
         DivisionInfo info = division.getInfo();
-        @Nullable TermIndex last = division.getRaftLog().getLastEntryTermIndex();
         long lowWatermark;
         long revision;
         try (StoreSnapshot view = snapshot()) {
@@ -309,7 +314,8 @@ public final class QuorumReplica implements RatisReplica {
         return new ReplicaStatus(
                 info.getCurrentRole().name().toLowerCase(Locale.ROOT),
                 info.getCurrentTerm(),
-                last == null ? -1 : last.getIndex(),
+                // Unlike the index of the last entry in memory, this one is read without a lock; see LogThread.
+                division.getRaftLog().getFlushIndex(),
                 division.getRaftLog().getLastCommittedIndex(),
                 core.progress().applied().index(),
                 core.progress().snapshot().index(),

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Ratis's gRPC transport for one replica, with these changes: the port is guarded, appenders are lean ones that use links, and TLS
  * sessions are not resumed, because a resumed session would skip the check of the certificate.
  */
-final class RaftTransport extends GrpcFactory implements AutoCloseable {
+final class RaftTransport extends GrpcFactory {
     private final GrpcServicesImpl.Builder services = GrpcServicesImpl.newBuilder();
     private final RaftPort port;
     private final CommitSpreader spreader;
@@ -35,17 +35,18 @@ final class RaftTransport extends GrpcFactory implements AutoCloseable {
             TermVoteGuard guard,
             CommitSpreader spreader,
             LogEvidence evidence,
+            LogThread logThread,
             Executor executor) {
         super(new Parameters());
         this.port = port;
         this.spreader = spreader;
-        this.appends = server -> new FollowerAppends(server, RatisSettings.groupId(config), guard, evidence, executor);
+        this.appends = server -> new FollowerAppends(server, RatisSettings.groupId(config), guard, evidence, logThread);
         if (config.tls().isPresent()) {
             GrpcTlsConfig tls = RatisSettings.mutualTls(config.tls().get());
             SslContext server = unresumed(GrpcUtil.buildSslContextForServer(tls));
             SslContext client = unresumed(GrpcUtil.buildSslContextForClient(tls));
             services.setServerSslContextForServer(server).setServerSslContextForClient(client);
-            links = config.links() ? new Links(config, server, client, executor) : null;
+            links = config.links() ? new Links(config, logThread.eventLoop(), server, client, executor) : null;
         }
     }
 
@@ -67,12 +68,5 @@ final class RaftTransport extends GrpcFactory implements AutoCloseable {
         LeanAppender appender = new LeanAppender(server, state, follower, links);
         spreader.add(appender);
         return appender;
-    }
-
-    @Override
-    public void close() {
-        if (links != null) {
-            links.close();
-        }
     }
 }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -29,7 +30,7 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends through the Ratis division in this process: no RPC, no RaftClient, no thread switch.
+ * Appends through the Ratis division in this process, without an RPC or a RaftClient.
  *
  * <p>The exception's type does not tell whether a failed entry may be in the log: Ratis reports some failures alike
  * before and after the append. So the state machine marks the entry under the log's lock right before the append.
@@ -40,15 +41,17 @@ final class RatisEntryLog implements EntryLog {
     private final RaftGroupId groupId;
     private final RaftPeerId peerId;
     private final ProposedEntries proposed;
+    private final LogThread logThread;
     private final Runnable afterAppend;
     private final AtomicLong callIds = new AtomicLong();
 
-    RatisEntryLog(RaftServer.Division division, ProposedEntries proposed, Runnable afterAppend) {
+    RatisEntryLog(RaftServer.Division division, ProposedEntries proposed, LogThread logThread, Runnable afterAppend) {
         this.division = division;
         this.protocol = (RaftClientAsynchronousProtocol) division;
         this.groupId = division.getMemberId().getGroupId();
         this.peerId = division.getMemberId().getPeerId();
         this.proposed = proposed;
+        this.logThread = logThread;
         this.afterAppend = afterAppend;
     }
 
@@ -81,13 +84,21 @@ final class RatisEntryLog implements EntryLog {
                 .build();
         proposed.add(message);
         try {
+            logThread.execute(() -> submit(message, request));
+        } catch (RejectedExecutionException e) {
+            failed(message, new AlreadyClosedException("the replica has stopped", e));
+        }
+        afterAppend.run();
+        return message.outcomes();
+    }
+
+    private void submit(ProposedEntry message, RaftClientRequest request) {
+        try {
             var unused = protocol.submitClientRequestAsync(request)
                     .whenComplete((reply, failure) -> replied(message, reply, failure));
         } catch (IOException | RuntimeException e) {
             failed(message, e);
         }
-        afterAppend.run();
-        return message.outcomes();
     }
 
     private void replied(ProposedEntry message, @Nullable RaftClientReply reply, @Nullable Throwable failure) {

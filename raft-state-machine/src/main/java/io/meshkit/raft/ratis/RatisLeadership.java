@@ -12,6 +12,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.RejectedExecutionException;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.DivisionInfo;
@@ -24,6 +25,7 @@ final class RatisLeadership implements Leadership.Source {
     private final RaftServer.Division division;
 
     private final CommitSpreader spreader;
+    private final LogThread logThread;
     private volatile Configured configured;
 
     /** Kept until Ratis has another configuration, because every read and every sweep asks. */
@@ -33,9 +35,10 @@ final class RatisLeadership implements Leadership.Source {
         }
     }
 
-    RatisLeadership(RaftServer.Division division, CommitSpreader spreader) {
+    RatisLeadership(RaftServer.Division division, CommitSpreader spreader, LogThread logThread) {
         this.division = division;
         this.spreader = spreader;
+        this.logThread = logThread;
         this.configured = new Configured(division.getRaftConf());
     }
 
@@ -88,7 +91,13 @@ final class RatisLeadership implements Leadership.Source {
             throw notLeading();
         }
         // A follower that reads at this index waits until it knows that the index is committed.
-        spreader.spread(division);
+        if (!spreader.isKnownToAll(committedIndex)) {
+            try {
+                logThread.execute(() -> spreader.spread(division));
+            } catch (RejectedExecutionException e) {
+                throw notLeading();
+            }
+        }
         return new Leadership(term, committedIndex, voters);
     }
 

@@ -48,6 +48,7 @@ record ReplicaCore(
         LogEvidence evidence,
         StaleDirectoryCheck standing,
         ProgressWatch progressWatch,
+        LogThread logThread,
         ExecutorService executor,
         Deque<AutoCloseable> opened)
         implements AutoCloseable {
@@ -118,8 +119,9 @@ record ReplicaCore(
         RaftPort port = new RaftPort(guard, votes, leaderStreams, progressWatch::heard, standing(config));
         CommitSpreader spreader = new CommitSpreader();
         LogEvidence evidence = new LogEvidence(standing, progress, spreader);
-        RaftTransport transport = new RaftTransport(config, port, guard, spreader, evidence, executor);
-        opened.push(transport);
+        LogThread logThread = new LogThread(config.self());
+        opened.push(logThread);
+        RaftTransport transport = new RaftTransport(config, port, guard, spreader, evidence, logThread, executor);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RatisSettings.peerId(config.self()))
                 .setGroup(RatisSettings.group(config.withJoining(config.joining() || data.isReturning())))
@@ -145,6 +147,7 @@ record ReplicaCore(
                 evidence,
                 standing,
                 progressWatch,
+                logThread,
                 executor,
                 opened);
     }

@@ -9,6 +9,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.RatisReplica;
+import io.meshkit.raft.ReplicaStatus;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.TestState;
 import io.meshkit.storage.StoreSnapshot;
@@ -21,6 +22,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.util.AutoCloseableLock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
@@ -89,6 +93,33 @@ class RatisReplicaTest {
         }
         Collections.sort(lagsMs);
         assertThat(lagsMs.get(lagsMs.size() / 2)).isLessThan(1_000);
+    }
+
+    /** A caller that waited for them could delay the heartbeats; see {@link LogThread}. */
+    @Test
+    void callers_doNotWaitForTheLocksOfRatis() throws Exception {
+        record Calls(CompletableFuture<CommandOutcome> mutation, CompletableFuture<Long> read, ReplicaStatus status) {}
+        quorum.put("a");
+        QuorumReplica leader = (QuorumReplica) quorum.leader();
+        RaftServer.Division division = leader.division();
+
+        Calls calls;
+        synchronized (division) {
+            try (AutoCloseableLock locked = ((RaftLogBase) division.getRaftLog()).writeLock()) {
+                calls = CompletableFuture.supplyAsync(
+                                () -> new Calls(
+                                        leader.propose(TestState.set("b"), DEADLINE_MS),
+                                        leader.readIndex(DEADLINE_MS),
+                                        leader.status()),
+                                Thread::startVirtualThread)
+                        .get(DEADLINE_MS, TimeUnit.MILLISECONDS);
+                assertThat(calls.mutation()).isNotDone();
+            }
+        }
+
+        assertThat(calls.mutation().join().hasRejection()).isFalse();
+        assertThat(calls.read().join()).isGreaterThanOrEqualTo(calls.status().committedIndex());
+        assertThat(quorum.read(leader, "b")).isEqualTo(1);
     }
 
     @Test

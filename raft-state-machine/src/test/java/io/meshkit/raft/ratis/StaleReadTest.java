@@ -38,9 +38,10 @@ class StaleReadTest {
     @Test
     void isolatedLeader_ratisReadsWhatWasOverwritten_ourBarrierRefuses() throws Exception {
         try (PlainRatis ratis = new PlainRatis(root);
+                LogThread logThread = new LogThread(new NodeId("old"));
                 ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor()) {
             RaftServer.Division old = ratis.patientLeader();
-            ReadBarrier barrier = barrier(ratis, old, executor);
+            ReadBarrier barrier = barrier(ratis, old, logThread, executor);
             ratis.write(old, "first");
             assertThat(ratis.read(old)).isEqualTo("first");
             assertThat(barrier.readIndex(DEADLINE_MS).get(10, TimeUnit.SECONDS))
@@ -66,13 +67,14 @@ class StaleReadTest {
             ratis.heal();
             Await.until("the old leader to learn", () -> PlainRatis.value(old).equals("second"));
             assertThat(failureOf(barrier.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_LEADER);
-            assertThat(barrier(ratis, next, executor).readIndex(DEADLINE_MS).get(10, TimeUnit.SECONDS))
+            assertThat(barrier(ratis, next, logThread, executor).readIndex(DEADLINE_MS).get(10, TimeUnit.SECONDS))
                     .isPositive();
         }
     }
 
     /** As a replica makes it, of this member; its questions are cut off as Raft's messages are. */
-    private static ReadBarrier barrier(PlainRatis ratis, RaftServer.Division self, ExecutorService executor) {
+    private static ReadBarrier barrier(
+            PlainRatis ratis, RaftServer.Division self, LogThread logThread, ExecutorService executor) {
         PeerRpc peers = new PeerRpc() {
             @Override
             public CompletableFuture<Long> currentTerm(NodeId member, long timeoutMs) {
@@ -94,7 +96,7 @@ class StaleReadTest {
         };
         return new ReadBarrier(
                 new NodeId(self.getId().toString()),
-                new RatisLeadership(self, new CommitSpreader()),
+                new RatisLeadership(self, new CommitSpreader(), logThread),
                 peers,
                 DEADLINE_MS,
                 System::nanoTime,
