@@ -2,10 +2,13 @@ package io.meshkit.server.admission;
 
 import io.meshkit.server.admission.WaitingTasks.Priority;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedTransferQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
@@ -32,13 +35,21 @@ final class TaskPacer implements AutoCloseable {
     private final LongSupplier nanoTime;
     private final Thread dispatcher;
 
-    // Guarded by this.
-    private final WaitingTasks waiting = new WaitingTasks();
     /** Tasks that did not wait here, and have not begun to run. */
-    private int queued;
+    private final AtomicInteger queued = new AtomicInteger();
 
-    private long queuedSinceNanos;
-    private boolean pacing;
+    private volatile long queuedSinceNanos;
+    private volatile boolean pacing;
+
+    /** This queue has no lock. An I/O thread could otherwise wait behind a virtual thread that waits for the CPU. */
+    private final BlockingQueue<Arrival> arrivals = new LinkedTransferQueue<>();
+
+    private final AtomicInteger waitingCount = new AtomicInteger();
+
+    /** Thread: the dispatcher. */
+    private final WaitingTasks waiting = new WaitingTasks();
+
+    private record Arrival(Priority priority, Runnable task, long atNanos) {}
 
     /** @param threads starts a virtual thread for each task */
     TaskPacer(Executor threads, LongSupplier nanoTime) {
@@ -51,33 +62,26 @@ final class TaskPacer implements AutoCloseable {
         dispatcher.start();
     }
 
-    synchronized int waiting() {
-        return waiting.size();
+    int waiting() {
+        return waitingCount.get();
     }
 
     void execute(Priority priority, Runnable task) {
-        synchronized (this) {
-            long now = nanoTime.getAsLong();
-            if (!pacing && queued > 0 && now - queuedSinceNanos > BUSY_MAX_NANOS) {
-                pacing = true;
-                notifyAll();
-            }
-            if (pacing) {
-                waiting.add(priority, task, now);
-                return;
-            }
-            if (queued++ == 0) {
-                queuedSinceNanos = now;
-            }
+        long now = nanoTime.getAsLong();
+        if (pacing || (queued.get() > 0 && now - queuedSinceNanos > BUSY_MAX_NANOS)) {
+            pacing = true;
+            waitingCount.incrementAndGet();
+            arrivals.add(new Arrival(priority, task, now));
+            return;
         }
+        if (queued.get() == 0) {
+            queuedSinceNanos = now;
+        }
+        queued.incrementAndGet();
         threads.execute(() -> {
-            begun();
+            queued.decrementAndGet();
             task.run();
         });
-    }
-
-    private synchronized void begun() {
-        queued--;
     }
 
     private void dispatch() {
@@ -103,12 +107,18 @@ final class TaskPacer implements AutoCloseable {
         }
     }
 
-    private synchronized List<Runnable> nextBatch(int size) throws InterruptedException {
-        while (waiting.size() == 0) {
+    private List<Runnable> nextBatch(int size) throws InterruptedException {
+        Arrival next = arrivals.poll();
+        if (next == null && waiting.size() == 0) {
             pacing = false;
-            wait();
+            next = arrivals.take();
         }
-        return waiting.take(size, nanoTime.getAsLong());
+        for (; next != null; next = arrivals.poll()) {
+            waiting.add(next.priority(), next.task(), next.atNanos());
+        }
+        List<Runnable> batch = waiting.take(size, nanoTime.getAsLong());
+        waitingCount.addAndGet(-batch.size());
+        return batch;
     }
 
     /** Tasks that are still waiting do not run. */
