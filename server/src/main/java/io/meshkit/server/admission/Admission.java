@@ -41,11 +41,14 @@ public final class Admission {
 
         /** @param scopes by full method name */
         static Kind of(MethodDescriptor<?, ?> method, Map<String, Scope> scopes) {
-            String name = method.getFullMethodName();
-            if (name.equals(KEEP_ALIVE) || scopes.get(name) == Scope.SCOPE_ADMIN) {
+            if (isKeepAlive(method) || scopes.get(method.getFullMethodName()) == Scope.SCOPE_ADMIN) {
                 return RESERVED;
             }
             return method.getType().serverSendsOneMessage() ? ORDINARY : WATCH;
+        }
+
+        static boolean isKeepAlive(MethodDescriptor<?, ?> method) {
+            return method.getFullMethodName().equals(KEEP_ALIVE);
         }
     }
 

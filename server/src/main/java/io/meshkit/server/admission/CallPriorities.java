@@ -13,14 +13,17 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Decides what starts first on a busy node: keep-alives, administration, health checks and the later steps of calls that
- * have started; then small calls; then lists, streams and TLS handshakes. Thread: any number.
+ * have started; then small calls; then lists, streams and TLS handshakes. Frequent keep-alives start in
+ * {@link Bursts}. Thread: any number.
  */
 public final class CallPriorities implements CallScheduler, AutoCloseable {
     private final TaskPacer pacer;
+    private final Bursts keepAlives;
     private final Map<String, Scope> scopes;
 
     private CallPriorities(TaskPacer pacer, Map<String, Scope> scopes) {
         this.pacer = pacer;
+        this.keepAlives = new Bursts(this);
         this.scopes = Map.copyOf(scopes);
     }
 
@@ -42,14 +45,18 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
 
     @Override
     public Executor forHandshakes() {
-        return task -> pacer.execute(Priority.LOW, task);
+        return paced(Priority.LOW);
     }
 
     @Override
     public Executor forCall(MethodDescriptor<?, ?> method) {
-        Priority first = priority(method, scopes);
+        Executor first = Admission.Kind.isKeepAlive(method) ? keepAlives : paced(priority(method, scopes));
         AtomicBoolean started = new AtomicBoolean();
-        return task -> pacer.execute(started.getAndSet(true) ? Priority.HIGH : first, task);
+        return task -> (started.getAndSet(true) ? this : first).execute(task);
+    }
+
+    private Executor paced(Priority priority) {
+        return task -> pacer.execute(priority, task);
     }
 
     static Priority priority(MethodDescriptor<?, ?> method, Map<String, Scope> scopes) {
