@@ -50,7 +50,12 @@ final class HeldLease {
 
     /** Whether the log holds something that a keep-alive must undo before it is acknowledged. */
     boolean isMarked() {
-        return doubtful || row.getSuspect() || row.getRemainingMs() > 0;
+        return doubtful || isSilent(row);
+    }
+
+    /** Whether the log records that the lease was not kept alive in time. */
+    static boolean isSilent(LeaseRow row) {
+        return row.getSuspect() || row.getRemainingMs() > 0;
     }
 
     boolean isDue(long nowNanos) {
@@ -88,8 +93,7 @@ final class HeldLease {
 
     /** When to write its remaining time to the log. Never reached by a lease that is kept alive in time. */
     private long checkpointAt(long intervalNanos) {
-        boolean silent = row.getSuspect() || row.getRemainingMs() > 0;
-        return markedNanos + (silent ? intervalNanos : Math.max(intervalNanos, ttlNanos() / 2));
+        return markedNanos + (isSilent(row) ? intervalNanos : Math.max(intervalNanos, ttlNanos() / 2));
     }
 
     LeaseStatus status(long nowNanos) {

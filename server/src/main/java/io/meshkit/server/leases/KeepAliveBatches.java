@@ -8,6 +8,7 @@ import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.KeepAliveResponse;
 import io.meshkit.v1.LeaseStatus;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,17 +17,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
- * Sends the keep-alives of many callers to the leader in one call, so that they share it and its read barrier. A
- * keep-alive on a quiet node is sent at once; those that follow it wait for the end of a short pause.
+ * Sends the keep-alives of many callers to the leader in one call, so that they share it and its read barrier. The
+ * first keep-alive of a batch waits for a short time, so that others can join it.
+ *
+ * <p>A batch is as slow as its slowest lease. Leases that must be renewed through the log therefore get their own batch.
+ * Otherwise, on a busy quorum, they would delay the others until those had to be renewed through the log too.
  *
  * <p>No lease expires early because of this: a batch is sent after all its keep-alives have arrived, and the leader
  * counts the TTL from the batch's arrival. Thread: any number.
  */
 final class KeepAliveBatches {
-    private static final long PAUSE_MS = 40;
+    private static final long PAUSE_MS = 25;
 
     /** Asks the leader, which may be this node; may block. */
     @FunctionalInterface
@@ -36,23 +41,32 @@ final class KeepAliveBatches {
 
     private record Caller(KeepAliveRequest request, long deadlineMs, CompletableFuture<KeepAliveResponse> answer) {}
 
-    private record Batch(NodeId leader, Set<Long> ids, List<Caller> callers) {}
+    private record Batch(NodeId leader, Set<Long> ids, List<Caller> callers) {
+        static Batch of(NodeId leader, List<Caller> callers) {
+            Set<Long> ids = new LinkedHashSet<>();
+            callers.forEach(caller -> ids.addAll(caller.request().getIdsList()));
+            return new Batch(leader, ids, callers);
+        }
+    }
 
     private final Leader calls;
+    private final UnaryOperator<Set<Long>> slowAmong;
     private final Executor now;
     private final Executor afterPause;
     private List<Batch> waiting = new ArrayList<>();
-    private boolean pausing;
 
-    KeepAliveBatches(Leader calls) {
+    /** @param slowAmong selects the leases that are expected to be renewed through the log */
+    KeepAliveBatches(Leader calls, UnaryOperator<Set<Long>> slowAmong) {
         // On threads of their own, so that no caller's cancellation ends the call of all.
         this(
                 calls,
+                slowAmong,
                 Thread::startVirtualThread,
                 CompletableFuture.delayedExecutor(PAUSE_MS, TimeUnit.MILLISECONDS, Thread::startVirtualThread));
     }
 
-    KeepAliveBatches(Leader calls, Executor now, Executor afterPause) {
+    KeepAliveBatches(Leader calls, UnaryOperator<Set<Long>> slowAmong, Executor now, Executor afterPause) {
+        this.slowAmong = slowAmong;
         this.calls = calls;
         this.now = now;
         this.afterPause = afterPause;
@@ -60,9 +74,10 @@ final class KeepAliveBatches {
 
     CompletableFuture<KeepAliveResponse> keepAlive(NodeId leader, KeepAliveRequest request, long deadlineMs) {
         Caller caller = new Caller(request, deadlineMs, new CompletableFuture<>());
-        boolean waits;
+        boolean first;
         synchronized (this) {
-            Batch last = waiting.isEmpty() ? null : waiting.getLast();
+            first = waiting.isEmpty();
+            Batch last = first ? null : waiting.getLast();
             if (last == null
                     || !last.leader().equals(leader)
                     || last.ids().size() + request.getIdsCount() > DomainLimits.LEASES_PER_CALL_MAX) {
@@ -71,11 +86,9 @@ final class KeepAliveBatches {
             }
             last.ids().addAll(request.getIdsList());
             last.callers().add(caller);
-            waits = pausing;
-            pausing = true;
         }
-        if (!waits) {
-            sendWaiting();
+        if (first) {
+            afterPause.execute(this::sendWaiting);
         }
         return caller.answer();
     }
@@ -85,11 +98,27 @@ final class KeepAliveBatches {
         synchronized (this) {
             due = waiting;
             waiting = new ArrayList<>();
-            pausing = !due.isEmpty();
         }
-        if (!due.isEmpty()) {
-            afterPause.execute(this::sendWaiting);
-            due.forEach(this::send);
+        due.forEach(this::sendSlowOnesApart);
+    }
+
+    private void sendSlowOnesApart(Batch batch) {
+        Set<Long> slow;
+        try {
+            slow = slowAmong.apply(batch.ids());
+        } catch (RuntimeException e) {
+            // The leader can answer even if this node cannot read its store.
+            slow = Set.of();
+        }
+        List<Caller> quickCallers = new ArrayList<>();
+        List<Caller> slowCallers = new ArrayList<>();
+        for (Caller caller : batch.callers()) {
+            (Collections.disjoint(slow, caller.request().getIdsList()) ? quickCallers : slowCallers).add(caller);
+        }
+        for (List<Caller> callers : List.of(quickCallers, slowCallers)) {
+            if (!callers.isEmpty()) {
+                send(Batch.of(batch.leader(), callers));
+            }
         }
     }
 
@@ -125,8 +154,7 @@ final class KeepAliveBatches {
             if (batch.callers().size() == 1 || concernsAll(why)) {
                 caller.answer().completeExceptionally(why);
             } else {
-                send(new Batch(
-                        batch.leader(), new LinkedHashSet<>(caller.request().getIdsList()), List.of(caller)));
+                send(Batch.of(batch.leader(), List.of(caller)));
             }
         }
     }

@@ -4,23 +4,29 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.VerbRule;
+import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.NodeVerbs;
 import io.meshkit.server.verbs.Verb;
 import io.meshkit.server.verbs.leader.LeaderRetry;
 import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.GetLeaseSummaryRequest;
 import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.LeaseServiceGrpc;
 import io.meshkit.v1.ListLeasesRequest;
 import io.meshkit.v1.ReleaseExpiryGuardRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The lease service on any node: answered here if this node leads, otherwise by the leader. Calls can be repeated:
@@ -39,15 +45,28 @@ public final class LeaseVerbs {
     private final LeaseRights rights;
     private final KeepAliveBatches batches;
 
-    public LeaseVerbs(NodeId self, LeaseAnswers answers, LeaseCalls calls, LeaderRetry retry, LeaseRights rights) {
-        this.self = self;
+    public LeaseVerbs(Replica replica, LeaseAnswers answers, LeaseCalls calls, LeaderRetry retry, LeaseRights rights) {
+        this.self = replica.self();
         this.answers = answers;
         this.calls = calls;
         this.retry = retry;
         this.rights = rights;
-        this.batches = new KeepAliveBatches((leader, request, ms) -> leader.equals(self)
-                ? CompletableFuture.completedFuture(answers.keepAlive(request, Deadline.inMs(ms)))
-                : calls.keepAlive(leader, request, ms));
+        this.batches = new KeepAliveBatches(
+                (leader, request, ms) -> leader.equals(self)
+                        ? CompletableFuture.completedFuture(answers.keepAlive(request, Deadline.inMs(ms)))
+                        : calls.keepAlive(leader, request, ms),
+                ids -> silentAmong(ids, replica));
+    }
+
+    /** By this node's state, which may lag behind the leader's. */
+    private static Set<Long> silentAmong(Set<Long> ids, Replica replica) {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return ids.stream()
+                    .map(id -> LeaseRows.get(view, id))
+                    .filter(row -> row != null && HeldLease.isSilent(row))
+                    .map(LeaseRow::getId)
+                    .collect(Collectors.toSet());
+        }
     }
 
     /** The handlers, by the full name of the request message. */

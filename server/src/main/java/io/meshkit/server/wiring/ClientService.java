@@ -341,7 +341,7 @@ public final class ClientService {
                 clock,
                 handlers(
                         new LeaseVerbs(
-                                        replica.self(),
+                                        replica,
                                         answers.leases(),
                                         others.leases(),
                                         answers.retry(),

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -21,14 +22,24 @@ class KeepAliveBatchesTest {
     private static final NodeId FROZEN = new NodeId("frozen");
     private static final NodeId FORMER = new NodeId("former");
     private static final long FOREIGN = 666;
+    private static final long SILENT = 777;
+    private static final long UNREADABLE = 888;
 
     private final List<List<Long>> sent = new ArrayList<>();
     private final Queue<Runnable> pauses = new ArrayDeque<>();
-    private final KeepAliveBatches batches = new KeepAliveBatches(this::answer, Runnable::run, pauses::add);
+    private final KeepAliveBatches batches =
+            new KeepAliveBatches(this::answer, this::slowAmong, Runnable::run, pauses::add);
+
+    private Set<Long> slowAmong(Set<Long> ids) {
+        if (ids.contains(UNREADABLE)) {
+            throw new IllegalStateException("the store is closed");
+        }
+        return Set.of(SILENT);
+    }
 
     private CompletableFuture<KeepAliveResponse> answer(NodeId leader, KeepAliveRequest request, long deadlineMs) {
         sent.add(request.getIdsList());
-        if (leader.equals(FROZEN)) {
+        if (leader.equals(FROZEN) || request.getIdsList().contains(SILENT)) {
             return new CompletableFuture<>();
         }
         if (leader.equals(FORMER)) {
@@ -54,25 +65,41 @@ class KeepAliveBatchesTest {
     }
 
     @Test
-    void firstGoesAtOnce_andTheNextShareACallThatBeginsAfterTheyArrived() {
-        assertThat(keepAlive(LEADER, 1)).isCompletedWithValue(List.of(1L));
-        var second = keepAlive(LEADER, 3, 1);
-        var third = keepAlive(LEADER, 2, 3);
-        assertThat(second).isNotDone();
+    void keepAlivesShareACall_thatBeginsAfterTheyArrived() {
+        var first = keepAlive(LEADER, 3, 1);
+        var second = keepAlive(LEADER, 2, 3);
+        assertThat(sent).isEmpty();
 
         pauses.remove().run();
 
-        assertThat(sent).containsExactly(List.of(1L), List.of(3L, 1L, 2L));
-        assertThat(second).isCompletedWithValue(List.of(3L, 1L));
-        assertThat(third).isCompletedWithValue(List.of(2L, 3L));
-        pauses.remove().run();
+        assertThat(first).isCompletedWithValue(List.of(3L, 1L));
+        assertThat(second).isCompletedWithValue(List.of(2L, 3L));
         assertThat(pauses).isEmpty();
-        assertThat(keepAlive(LEADER, 4)).isCompleted();
+        var later = keepAlive(LEADER, 1);
+        assertThat(later).isNotDone();
+        pauses.remove().run();
+        assertThat(later).isCompletedWithValue(List.of(1L));
+        assertThat(sent).containsExactly(List.of(3L, 1L, 2L), List.of(1L));
+    }
+
+    @Test
+    void leaseThatWaitsForTheLog_doesNotHoldUpTheOthers() {
+        var silent = keepAlive(LEADER, 1, SILENT);
+        var punctual = keepAlive(LEADER, 2);
+        pauses.remove().run();
+        assertThat(silent).isNotDone();
+        assertThat(punctual).isCompletedWithValue(List.of(2L));
+    }
+
+    @Test
+    void unreadableStore_doesNotFailAKeepAlive() {
+        var answer = keepAlive(LEADER, UNREADABLE);
+        pauses.remove().run();
+        assertThat(answer).isCompletedWithValue(List.of(UNREADABLE));
     }
 
     @Test
     void frozenLeader_doesNotHoldUpCallsToTheNextOne() {
-        var unused = keepAlive(FROZEN, 1);
         var stuck = keepAlive(FROZEN, 2);
         var next = keepAlive(LEADER, 3);
         pauses.remove().run();
@@ -82,7 +109,6 @@ class KeepAliveBatchesTest {
 
     @Test
     void refusalOfOneLease_failsOnlyItsCaller() {
-        var unused = keepAlive(LEADER, 1);
         var foreign = keepAlive(LEADER, FOREIGN);
         var own = keepAlive(LEADER, 2);
         pauses.remove().run();
@@ -92,20 +118,18 @@ class KeepAliveBatchesTest {
 
     @Test
     void lostLeader_failsAllWithoutFurtherCalls() {
-        var unused = keepAlive(LEADER, 1);
         List<CompletableFuture<List<Long>>> both = List.of(keepAlive(FORMER, 2), keepAlive(FORMER, 3));
         pauses.remove().run();
         assertThat(both).allMatch(CompletableFuture::isCompletedExceptionally);
-        assertThat(sent).hasSize(2);
+        assertThat(sent).hasSize(1);
     }
 
     @Test
     void batch_staysWithinTheLimitOfOneCall() {
-        var unused = keepAlive(LEADER, 1);
         var first = keepAlive(LEADER, LongStream.range(1_000, 1_600).toArray());
         var second = keepAlive(LEADER, LongStream.range(2_000, 2_600).toArray());
         pauses.remove().run();
-        assertThat(sent).extracting(List::size).containsExactly(1, 600, 600);
+        assertThat(sent).extracting(List::size).containsExactly(600, 600);
         assertThat(List.of(first, second)).allMatch(answer -> answer.join().size() == 600);
     }
 }

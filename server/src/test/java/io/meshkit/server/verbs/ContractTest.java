@@ -100,8 +100,7 @@ class ContractTest {
     }
 
     private Map<String, NodeVerbs.Handler> more() {
-        Map<String, NodeVerbs.Handler> all =
-                new HashMap<>(new LeaseVerbs(new NodeId("n"), null, null, null, null).handlers());
+        Map<String, NodeVerbs.Handler> all = new HashMap<>(new LeaseVerbs(replica, null, null, null, null).handlers());
         all.putAll(new MemberVerbs(replica, null, null, null, null).handlers());
         all.putAll(new AccessVerbs(null, null).handlers());
         all.putAll(new ReplicationVerbs(null, null, null, null, null).handlers());
