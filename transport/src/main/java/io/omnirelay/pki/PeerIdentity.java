@@ -1,5 +1,6 @@
 package io.omnirelay.pki;
 
+import io.netty.handler.ssl.OpenSslSession;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
@@ -28,6 +29,10 @@ public record PeerIdentity(Optional<String> spiffeId, List<String> dnsNames, X50
 
     /** Empty when the other end showed no certificate, or none that was verified. */
     public static Optional<PeerIdentity> of(SSLSession session) {
+        // Callers with a token come here with every call, and an exception is expensive.
+        if (session instanceof OpenSslSession openSsl && !openSsl.hasPeerCertificates()) {
+            return Optional.empty();
+        }
         try {
             Certificate[] chain = session.getPeerCertificates();
             return chain.length > 0 && chain[0] instanceof X509Certificate
