@@ -85,7 +85,9 @@ public record Training(Installation installation, Layout layout, Map<String, Str
                 started.add(start(spec, started.isEmpty() ? recording : QUICK));
             }
             awaitReady(client, started);
-            new TrainingCalls(context, specs.get(0).node(), specs.get(1).node(), LIMIT).run();
+            String recorded = specs.get(0).node();
+            new TrainingCalls(context, recorded, specs.get(1).node(), LIMIT)
+                    .run(new TrainingFleet(context, layout.adminToken(), recorded, LIMIT));
             await(recorded(commandLine), "the recorded commands");
         } finally {
             started.forEach(each -> each.node().find().ifPresent(ProcessHandle::destroy));

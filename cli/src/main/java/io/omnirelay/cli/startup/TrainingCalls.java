@@ -29,12 +29,12 @@ import java.util.List;
  * @param other another member
  */
 record TrainingCalls(ClientContext context, String recorded, String other, Duration limit) {
-    private static final int ROUNDS = Training.CALLS_TO_COMPILE / 2 + 4;
+    static final int ROUNDS = Training.CALLS_TO_COMPILE / 2 + 4;
     private static final int HAND_OVERS_MAX = 5;
     private static final String NAMESPACE = "training";
     private static final MutationOptions PLAIN = MutationOptions.getDefaultInstance();
 
-    void run() {
+    void run(TrainingFleet fleet) {
         for (String leader : List.of(other, recorded)) {
             for (TransportMode transport : List.of(TransportMode.GRPC, TransportMode.AUTO)) {
                 try (MeshKitClient client = context.toBuilder()
@@ -45,6 +45,7 @@ record TrainingCalls(ClientContext context, String recorded, String other, Durat
                     calls(client, leader + "-" + transport.label());
                 }
             }
+            fleet.run(leader);
         }
     }
 

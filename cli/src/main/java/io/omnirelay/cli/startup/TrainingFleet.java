@@ -1,0 +1,92 @@
+package io.omnirelay.cli.startup;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.client.TransportMode;
+import io.meshkit.client.Watch;
+import io.meshkit.client.WatchSettings;
+import io.meshkit.v1.KeepAliveRequest;
+import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.WatchPeersRequest;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.IntStream;
+
+/**
+ * A small fleet for the training. Each instance has a connection of its own, and uses plain gRPC with a token. A fleet
+ * often reconnects to a node that has just started, so these paths must be compiled early too.
+ *
+ * @param recorded the node whose JVM records
+ */
+record TrainingFleet(ClientContext context, Path token, String recorded, Duration limit) {
+    private static final int CONCURRENT = 12;
+    private static final int SERVICES = 4;
+    private static final int KEEP_ALIVES = 3;
+
+    /** @param name is part of the instances' ids */
+    void run(String name) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT)) {
+            List<CompletableFuture<Void>> instances = IntStream.range(0, TrainingCalls.ROUNDS)
+                    .mapToObj(i -> CompletableFuture.runAsync(
+                            () -> instance(name + "-instance-" + i, "service-" + i % SERVICES), threads))
+                    .toList();
+            instances.forEach(CompletableFuture::join);
+        } catch (CompletionException e) {
+            throw e.getCause() instanceof RegistryException refusal ? refusal : e;
+        }
+    }
+
+    private void instance(String id, String role) {
+        try (MeshKitClient client = connect();
+                Watch watch = client.watch(
+                        WatchPeersRequest.newBuilder().setRole(role).build(),
+                        WatchSettings.DEFAULT.withNode(recorded),
+                        message -> {})) {
+            Peer peer = Peer.newBuilder()
+                    .setId(id)
+                    .setRole(role)
+                    .setRegion("eu")
+                    .setZone("eu-1a")
+                    .addEndpoints(PeerEndpoint.newBuilder().setTransport("grpc").setAddress("192.0.2.1:8443"))
+                    .build();
+            long lease = client.peers()
+                    .register(peer, limit, MutationOptions.getDefaultInstance())
+                    .getPeer()
+                    .getLease()
+                    .getId();
+            for (int i = 0; i < KEEP_ALIVES; i++) {
+                client.call(
+                        LeaseServiceGrpc.getKeepAliveMethod(),
+                        KeepAliveRequest.newBuilder().addIds(lease).build());
+            }
+        }
+    }
+
+    private MeshKitClient connect() {
+        return new ClientContext(
+                        context.name(),
+                        context.clusterId(),
+                        context.endpoints().stream()
+                                .filter(endpoint -> endpoint.node().equals(recorded))
+                                .toList(),
+                        context.ca(),
+                        null,
+                        null,
+                        token,
+                        TransportMode.GRPC)
+                .toBuilder()
+                        .settings(new CallSettings(limit, recorded, true))
+                        .sessions(false)
+                        .build();
+    }
+}
