@@ -12,18 +12,20 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides what starts first on a busy node: keep-alives, administration, health checks and the later steps of calls that
- * have started; then small calls; then lists, streams and TLS handshakes. Frequent keep-alives start in
+ * Decides what runs first on a busy node: the later steps of calls that have started; then keep-alives, administration
+ * and health checks; then small calls; then lists, streams and TLS handshakes. Frequent keep-alives start in
  * {@link Bursts}. Thread: any number.
  */
 public final class CallPriorities implements CallScheduler, AutoCloseable {
     private final TaskPacer pacer;
     private final Bursts keepAlives;
+    private final Executor laterSteps;
     private final Map<String, Scope> scopes;
 
     private CallPriorities(TaskPacer pacer, Map<String, Scope> scopes) {
         this.pacer = pacer;
-        this.keepAlives = new Bursts(this);
+        this.keepAlives = new Bursts(paced(Priority.HIGH));
+        this.laterSteps = paced(Priority.STARTED);
         this.scopes = Map.copyOf(scopes);
     }
 
@@ -52,7 +54,7 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
     public Executor forCall(MethodDescriptor<?, ?> method) {
         Executor first = Admission.Kind.isKeepAlive(method) ? keepAlives : paced(priority(method, scopes));
         AtomicBoolean started = new AtomicBoolean();
-        return task -> (started.getAndSet(true) ? this : first).execute(task);
+        return task -> (started.getAndSet(true) ? laterSteps : first).execute(task);
     }
 
     private Executor paced(Priority priority) {

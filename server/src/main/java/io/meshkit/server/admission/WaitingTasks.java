@@ -2,11 +2,13 @@ package io.meshkit.server.admission;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** The tasks that wait for the CPU of a busy node, in the order in which they start. Not thread-safe. */
 final class WaitingTasks {
@@ -17,21 +19,29 @@ final class WaitingTasks {
     static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     enum Priority {
+        /** The later steps of calls that have started. */
+        STARTED,
         HIGH,
         NORMAL,
         LOW
     }
 
+    /** A call with one request has up to this many later steps. With fewer turns, they would pile up. */
+    private static final int STEPS_PER_CALL = 3;
+
     /** Every priority gets some turns, because a caller chooses its priority before it is authenticated. */
-    private static final List<Priority> TURNS = List.of(
-            Priority.HIGH,
-            Priority.HIGH,
-            Priority.HIGH,
-            Priority.HIGH,
-            Priority.HIGH,
-            Priority.NORMAL,
-            Priority.NORMAL,
-            Priority.LOW);
+    private static final List<Priority> TURNS = Stream.of(
+                    Priority.HIGH,
+                    Priority.HIGH,
+                    Priority.HIGH,
+                    Priority.HIGH,
+                    Priority.HIGH,
+                    Priority.NORMAL,
+                    Priority.NORMAL,
+                    Priority.LOW)
+            .flatMap(start ->
+                    Stream.concat(Collections.nCopies(STEPS_PER_CALL, Priority.STARTED).stream(), Stream.of(start)))
+            .toList();
 
     private record Waiting(Runnable task, long sinceNanos) {}
 

@@ -32,8 +32,28 @@ class WaitingTasksTest {
         assertThat(ran.getFirst()).isEqualTo(Priority.HIGH);
         assertThat(List.of(Priority.values()))
                 .map(priority -> Collections.frequency(ran, priority))
-                .containsExactly(50, 20, 10);
+                .containsExactly(0, 50, 20, 10);
         assertThat(tasks.size()).isEqualTo(220);
+    }
+
+    @Test
+    void laterStepsOfCalls_doNotPileUp_howeverManyCallsWait() {
+        for (int i = 0; i < 1_000; i++) {
+            for (Priority priority : List.of(Priority.HIGH, Priority.NORMAL, Priority.LOW)) {
+                tasks.add(
+                        priority,
+                        () -> List.of("request", "sent", "closed").forEach(step -> add(Priority.STARTED, step, 0)),
+                        0);
+            }
+        }
+
+        for (int i = 0; i < 100; i++) {
+            tasks.take(8, 0).forEach(Runnable::run);
+        }
+
+        int callsStarted = 800 - ran.size();
+        assertThat(callsStarted).isGreaterThanOrEqualTo(200);
+        assertThat(3 * callsStarted - ran.size()).as("steps that wait").isLessThanOrEqualTo(3 * 8);
     }
 
     @Test
