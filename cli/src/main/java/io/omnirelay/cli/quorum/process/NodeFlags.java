@@ -32,8 +32,8 @@ public final class NodeFlags {
             "-XX:+UnlockDiagnosticVMOptions",
             "-XX:Tier0InvokeNotifyFreqLog=4",
             "-XX:Tier0ProfileDelayFactor=0.1",
-            "-XX:Tier2InvokeNotifyFreqLog=14",
-            "-XX:Tier2BackedgeNotifyFreqLog=19",
+            "-XX:Tier2InvokeNotifyFreqLog=16",
+            "-XX:Tier2BackedgeNotifyFreqLog=21",
             "-XX:Tier2ProfileDelayFactor=80");
 
     private NodeFlags() {}
