@@ -67,7 +67,9 @@ class StaleReadTest {
             ratis.heal();
             Await.until("the old leader to learn", () -> PlainRatis.value(old).equals("second"));
             assertThat(failureOf(barrier.readIndex(DEADLINE_MS)).code()).isEqualTo(ErrorCode.NO_LEADER);
-            assertThat(barrier(ratis, next, logThread, executor).readIndex(DEADLINE_MS).get(10, TimeUnit.SECONDS))
+            assertThat(barrier(ratis, next, logThread, executor)
+                            .readIndex(DEADLINE_MS)
+                            .get(10, TimeUnit.SECONDS))
                     .isPositive();
         }
     }
