@@ -57,9 +57,9 @@ final class RepeatedLines extends UnsynchronizedAppenderBase<ILoggingEvent> {
     }
 
     private static String kindOf(ILoggingEvent event) {
-        String message = String.valueOf(event.getMessage());
-        String start = message.substring(0, Math.min(message.length(), KEY_CHARS_MAX));
-        return event.getLevel() + event.getLoggerName() + NUMBERS.matcher(start).replaceAll("");
+        // Numbers are removed before the text is cut, or a counter with one more digit would make a new kind.
+        String text = NUMBERS.matcher(String.valueOf(event.getMessage())).replaceAll("");
+        return event.getLevel() + event.getLoggerName() + text.substring(0, Math.min(text.length(), KEY_CHARS_MAX));
     }
 
     private synchronized boolean admits(String kind, ILoggingEvent event) {

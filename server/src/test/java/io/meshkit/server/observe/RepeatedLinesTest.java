@@ -65,6 +65,15 @@ class RepeatedLinesTest {
     }
 
     @Test
+    void longLines_areOfOneKind_howeverManyDigitsTheirCountersHave() {
+        for (String channel : List.of("3", "21", "400")) {
+            log(Level.WARN, "channel " + channel + " cannot resolve a name. ".repeat(20), RepeatedLines.BURST);
+        }
+
+        assertThat(minute()).hasSize(RepeatedLines.BURST + 1);
+    }
+
+    @Test
     void linesBelowWarnings_areAllWritten() {
         log(Level.DEBUG, "request", 100);
         assertThat(minute()).hasSize(100);
