@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.RecordKinds;
@@ -23,6 +24,8 @@ import io.meshkit.v1.Shard;
 import io.meshkit.v1.StateRow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongPredicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Shows the state at an earlier revision: the newest state, with later changes undone from the journal.
@@ -56,19 +59,9 @@ public final class HistoricalView {
 
     static Seen at(StoreView view, long revision, int revisionsMax, long bytesMax) {
         StateRow state = StateRows.read(view);
-        ErrorDetail incomplete = StateRows.incomplete(state);
-        if (incomplete != null) {
-            return new Seen.Gone(incomplete);
-        }
-        long newest = state.getRevision();
-        if (revision > newest) {
-            return new Seen.Ahead(revision);
-        }
-        if (revision == newest) {
-            return new Seen.View(view);
-        }
-        if (revision + 1 < StateRows.followableFrom(state) || newest - revision > revisionsMax) {
-            return new Seen.Gone(gone(state, revision));
+        Seen immediate = withoutUndoing(view, state, revision, revisionsMax);
+        if (immediate != null) {
+            return immediate;
         }
         Overlay past = new Overlay(view);
         long bytes = 0;
@@ -84,6 +77,56 @@ public final class HistoricalView {
         }
         StateRows.putRevision(past, state, revision);
         return new Seen.View(past);
+    }
+
+    /**
+     * Shows the records that a filter selected at the revision, at a cost that does not depend on the changes of other
+     * records. Those others are shown in some state that the filter does not select, and only records and their indexes
+     * may be read.
+     *
+     * @param mayConcern false only for revisions that change no record which the filter selects before or after
+     */
+    public static Seen selectionAt(StoreView view, long revision, LongPredicate mayConcern) {
+        StateRow state = StateRows.read(view);
+        Seen immediate = withoutUndoing(view, state, revision, REVISIONS_MAX);
+        if (immediate != null) {
+            return immediate;
+        }
+        Overlay past = new Overlay(view);
+        long bytes = 0;
+        for (long later = state.getRevision(); later > revision; later--) {
+            AuditEntry entry = mayConcern.test(later) ? Journal.get(view, later) : null;
+            if (entry == null) {
+                continue;
+            }
+            bytes += entry.getSerializedSize();
+            if (bytes > BYTES_MAX) {
+                return new Seen.Gone(gone(state, revision));
+            }
+            for (RecordChange change : new ArrayList<>(entry.getChangesList()).reversed()) {
+                restore(past, RecordKinds.ofName(change.getKind()), change, FeatureLevel.of(state));
+            }
+        }
+        return new Seen.View(past);
+    }
+
+    /** The answer if it needs no journal, or null. */
+    private static @Nullable Seen withoutUndoing(StoreView view, StateRow state, long revision, int revisionsMax) {
+        ErrorDetail incomplete = StateRows.incomplete(state);
+        if (incomplete != null) {
+            return new Seen.Gone(incomplete);
+        }
+        long newest = state.getRevision();
+        if (revision > newest) {
+            return new Seen.Ahead(revision);
+        }
+        if (revision == newest) {
+            return new Seen.View(view);
+        }
+        if (revision + 1 < StateRows.followableFrom(state) || newest - revision > revisionsMax) {
+            return new Seen.Gone(gone(state, revision));
+        }
+        return null;
     }
 
     private static ErrorDetail gone(StateRow state, long revision) {
@@ -112,16 +155,37 @@ public final class HistoricalView {
             Overlay past, RecordKind<T> kind, RecordChange change, long revision, int featureLevel) {
         if (change.hasAfter()) {
             T after = record(change.getAfter());
-            kind.indexKeys(after, featureLevel).forEach(key -> past.delete(Tables.INDEX, key));
-            past.delete(Tables.RECORDS, kind.refOf(after).key());
+            remove(past, kind, after, featureLevel);
             undoHistory(past, after, revision);
         }
         if (change.hasBefore()) {
             T before = record(change.getBefore());
-            kind.indexKeys(before, featureLevel).forEach(key -> past.put(Tables.INDEX, key, Bytes.NONE));
-            past.put(Tables.RECORDS, kind.refOf(before).key(), Bytes.of(before));
+            put(past, kind, before, featureLevel);
             undoHistory(past, before, revision);
         }
+    }
+
+    /** Undoes a change although later changes of the record may not have been undone. */
+    private static <T extends Message> void restore(
+            Overlay past, RecordKind<T> kind, RecordChange change, int featureLevel) {
+        T changed = record(change.hasBefore() ? change.getBefore() : change.getAfter());
+        T stored = kind.get(past, kind.refOf(changed));
+        if (stored != null) {
+            remove(past, kind, stored, featureLevel);
+        }
+        if (change.hasBefore()) {
+            put(past, kind, changed, featureLevel);
+        }
+    }
+
+    private static <T extends Message> void remove(Overlay past, RecordKind<T> kind, T record, int featureLevel) {
+        kind.indexKeys(record, featureLevel).forEach(key -> past.delete(Tables.INDEX, key));
+        past.delete(Tables.RECORDS, kind.refOf(record).key());
+    }
+
+    private static <T extends Message> void put(Overlay past, RecordKind<T> kind, T record, int featureLevel) {
+        kind.indexKeys(record, featureLevel).forEach(key -> past.put(Tables.INDEX, key, Bytes.NONE));
+        past.put(Tables.RECORDS, kind.refOf(record).key(), Bytes.of(record));
     }
 
     private static void undoHistory(Overlay past, Message record, long revision) {

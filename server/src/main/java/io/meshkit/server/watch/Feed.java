@@ -1,10 +1,12 @@
 package io.meshkit.server.watch;
 
+import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.v1.AuditEntry;
 import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 final class Feed {
     private final int revisionsMax;
     private final LongSupplier bytesMax;
-    /** Indexed by revision modulo its length. */
-    private final @Nullable FeedItem[] ring;
+    /** Indexed by revision modulo its length. Read without the lock, so that no reader holds up the apply thread. */
+    private final AtomicReferenceArray<@Nullable FeedItem> ring;
 
     private final ArrayDeque<Held> order = new ArrayDeque<>();
     private final Touched touched = new Touched();
@@ -29,7 +31,7 @@ final class Feed {
     Feed(int revisionsMax, LongSupplier bytesMax) {
         this.revisionsMax = revisionsMax;
         this.bytesMax = bytesMax;
-        this.ring = new FeedItem[revisionsMax];
+        this.ring = new AtomicReferenceArray<>(revisionsMax);
     }
 
     /** The newest revision of the state, in the ring or not; 0: none, or not known yet. */
@@ -54,7 +56,7 @@ final class Feed {
             touched.forget(item.revision() - 1);
         }
         order.addLast(held);
-        ring[slot(item.revision())] = item;
+        ring.set(slot(item.revision()), item);
         bytes += held.bytes();
         long most = bytesMax.getAsLong();
         while (order.size() > revisionsMax || (bytes > most && order.size() > 1)) {
@@ -75,10 +77,7 @@ final class Feed {
     private void dropOldest() {
         Held oldest = order.removeFirst();
         bytes -= oldest.bytes();
-        int slot = slot(oldest.item().revision());
-        if (ring[slot] == oldest.item()) {
-            ring[slot] = null;
-        }
+        ring.compareAndSet(slot(oldest.item().revision()), oldest.item(), null);
     }
 
     /**
@@ -107,15 +106,22 @@ final class Feed {
     }
 
     private void clear() {
-        order.forEach(held -> ring[slot(held.item().revision())] = null);
+        order.forEach(held -> ring.set(slot(held.item().revision()), null));
         order.clear();
         bytes = 0;
     }
 
     /** The revision, or null if it is not in the feed. */
-    synchronized @Nullable FeedItem get(long revision) {
-        FeedItem item = ring[slot(revision)];
+    @Nullable
+    FeedItem get(long revision) {
+        FeedItem item = ring.get(slot(revision));
         return item != null && item.revision() == revision ? item : null;
+    }
+
+    /** False only if the revision is in the feed, and has none of the filter's topics. */
+    boolean mayConcern(long revision, WatchFilter filter) {
+        FeedItem item = get(revision);
+        return item == null || filter.mayConcern(item.topics());
     }
 
     /** The topics of the revisions after the first one, up to the last; null if some of them are not in the feed. */

@@ -69,9 +69,10 @@ final class StoreReader {
         WatchFilter filter = watcher.filter();
         long revision = watcher.stateRevision();
         long newest = StateMeta.revision(snapshot);
-        // When a fleet starts, undoing everybody else's changes would cost more than reading the state.
         boolean unchanged = revision <= newest && feed.isSameState(revision, newest, filter.topics());
-        switch (HistoricalView.at(snapshot, unchanged ? newest : revision)) {
+        // When a fleet starts, undoing everybody else's changes would cost far more than reading the state.
+        switch (HistoricalView.selectionAt(
+                snapshot, unchanged ? newest : revision, later -> feed.mayConcern(later, filter))) {
             case HistoricalView.Seen.View(StoreView view) -> {
                 StatePiece piece = new StatePiece(InitialState.read(view, filter, watcher.statePlace()));
                 shared.put(filter, watcher.statePlace(), revision, piece);
