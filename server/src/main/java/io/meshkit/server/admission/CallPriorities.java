@@ -57,6 +57,11 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
         return task -> (started.getAndSet(true) ? laterSteps : first).execute(task);
     }
 
+    /** For work that a call does on other threads than its own, such as reading the initial state of a watch. */
+    public Executor forLaterSteps() {
+        return laterSteps;
+    }
+
     private Executor paced(Priority priority) {
         return task -> pacer.execute(priority, task);
     }

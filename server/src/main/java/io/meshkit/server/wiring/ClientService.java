@@ -16,7 +16,6 @@ import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.AdmissionLimits;
-import io.meshkit.server.admission.CallPriorities;
 import io.meshkit.server.admission.ListInterceptor;
 import io.meshkit.server.admission.ListLimits;
 import io.meshkit.server.admission.ListQueue;
@@ -199,8 +198,6 @@ public final class ClientService {
                         ms -> credentials.awaitKeys(ms) | caughtUp(answers.barrier(), ms),
                         System::nanoTime),
                 clients.denials());
-        CallPriorities priorities = node.closing()
-                .add("priorities of calls", CallPriorities.start(node.executor(), Contract.scopes(), node.metrics()));
         ClientEndpoints endpoints = node.closing()
                 .add(
                         "client ports",
@@ -226,7 +223,7 @@ public final class ClientService {
                                         new ListInterceptor(lists)),
                                 routes(authenticator, discovery),
                                 new TransportMetrics(node.metrics()),
-                                priorities));
+                                clients.priorities()));
         node.closing().add("serving status", endpoints.watchServing(answers, clock, config));
         node.closing().add("watches", clients.hub());
         node.closing().add("xDS streams", discovery.xds());

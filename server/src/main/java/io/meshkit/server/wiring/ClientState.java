@@ -5,6 +5,7 @@ import io.meshkit.server.access.AccessState;
 import io.meshkit.server.access.DenialBook;
 import io.meshkit.server.access.Denials;
 import io.meshkit.server.access.RegionAuthorities;
+import io.meshkit.server.admission.CallPriorities;
 import io.meshkit.server.bootstrap.WorkloadAuthorities;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
@@ -24,6 +25,7 @@ import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.replication.CredentialSource;
 import io.meshkit.server.replication.LinkIdentity;
 import io.meshkit.server.replication.Regions;
+import io.meshkit.server.verbs.Contract;
 import io.meshkit.server.watch.WatchHub;
 import io.meshkit.server.watch.WatchLimits;
 import io.meshkit.server.watch.WatchMetrics;
@@ -44,6 +46,7 @@ public record ClientState(
         AccessState access,
         DenialBook refused,
         Denials denials,
+        CallPriorities priorities,
         WatchHub hub,
         Lessor lessor,
         Rebalancer rebalancer,
@@ -76,11 +79,13 @@ public record ClientState(
                 config.node(),
                 live.value("rows of denied attempts", now -> now.denials().rowsHeldMax())::get,
                 clock::millis);
+        CallPriorities priorities = node.closing()
+                .add("priorities of calls", CallPriorities.start(node.executor(), Contract.scopes(), node.metrics()));
         WatchHub hub = new WatchHub(
                 live.value("watches", now -> WatchLimits.of(now.watch())),
                 new WatchMetrics(node.metrics()),
                 replica,
-                node.executor());
+                priorities.forLaterSteps());
         LeaseMetrics leaseMetrics = new LeaseMetrics(node.metrics());
         Lessor lessor = new Lessor(
                 live.value("leases", now -> leases(now.leases())),
@@ -105,6 +110,7 @@ public record ClientState(
                 access,
                 refused,
                 new Denials(node.metrics(), refused),
+                priorities,
                 hub,
                 lessor,
                 rebalancer,
