@@ -121,17 +121,21 @@ public final class RegistryStateMachine {
      * @param nowMs the node's wall clock, Unix ms
      */
     public CommandOutcome dryRun(StoreView view, Command command, long nowMs) {
+        return outsideTheLog(view, nowMs).preview(request(command));
+    }
+
+    /**
+     * The answer to a valid command whose request id has been used before, as of the view's log time.
+     *
+     * @return empty if the command has to go through the log
+     */
+    public Optional<CommandOutcome> earlierOutcome(StoreView view, Command command) {
+        return Optional.ofNullable(outsideTheLog(view, 0).earlierOutcome(request(command)));
+    }
+
+    private EntryApplier outsideTheLog(StoreView view, long nowMs) {
         return new EntryApplier(
-                        view,
-                        limits,
-                        RegistryStateMachine::fenced,
-                        AccessGate::once,
-                        PolicyGate::once,
-                        rules,
-                        nowMs,
-                        0,
-                        0)
-                .preview(request(command));
+                view, limits, RegistryStateMachine::fenced, AccessGate::once, PolicyGate::once, rules, nowMs, 0, 0);
     }
 
     /** Why the state refuses a mutation that is made on behalf of a scope or a shard, or null. */

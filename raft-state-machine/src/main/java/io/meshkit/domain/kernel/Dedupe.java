@@ -8,6 +8,7 @@ import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
@@ -46,6 +47,11 @@ public final class Dedupe {
             digest.update((byte) (tag >>> shift));
         }
         return UnsafeByteOperations.unsafeWrap(digest.digest(Bytes.of(operation)));
+    }
+
+    /** Whether an outcome is stored for the principal's request id, which may be any text. It may have expired. */
+    public static boolean isKnown(StoreView view, String principal, String requestId) {
+        return Check.isRequestId(requestId) && view.get(Tables.DEDUPE, RowKeys.dedupe(principal, requestId)) != null;
     }
 
     /** The row under the key if it has not expired, or null. */

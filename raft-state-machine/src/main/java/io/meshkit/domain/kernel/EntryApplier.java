@@ -133,11 +133,9 @@ public final class EntryApplier {
             return repeat(request, options, key);
         }
         ByteString payloadHash = request.payloadHash();
-        DedupeRow earlier = Dedupe.find(overlay, key, counters.timeMs);
+        CommandOutcome earlier = earlierOutcome(request, key, payloadHash);
         if (earlier != null) {
-            return earlier.getPayloadHash().equals(payloadHash)
-                    ? replayed(request.handler(), Dedupe.outcome(overlay, earlier))
-                    : rejected(Dedupe.reused(options.getRequestId()));
+            return earlier;
         }
         Decided decided = request.invalid()
                 .map(error -> Decided.keptWhole(rejected(error)))
@@ -148,6 +146,28 @@ public final class EntryApplier {
         }
         Dedupe.put(overlay, key, Dedupe.row(payloadHash, decided.kept(), decided.origin()), expiresAtMs());
         return decided.outcome();
+    }
+
+    /** What {@link #apply} would return without deciding anything, because the request id is known; otherwise null. */
+    public @Nullable CommandOutcome earlierOutcome(Request<?> request) {
+        MutationOptions options = Requests.options(request.operation());
+        if (closed(request.handler()) != null
+                || options.getDryRun()
+                || request.operation() instanceof ReplicateRequest) {
+            return null;
+        }
+        byte[] key = RowKeys.dedupe(request.caller().principal(), options.getRequestId());
+        return earlierOutcome(request, key, request.payloadHash());
+    }
+
+    private @Nullable CommandOutcome earlierOutcome(Request<?> request, byte[] key, ByteString payloadHash) {
+        DedupeRow earlier = Dedupe.find(overlay, key, counters.timeMs);
+        if (earlier == null) {
+            return null;
+        }
+        return earlier.getPayloadHash().equals(payloadHash)
+                ? replayed(request.handler(), Dedupe.outcome(overlay, earlier))
+                : rejected(Dedupe.reused(Requests.options(request.operation()).getRequestId()));
     }
 
     /** Applies a revision of another region. Its position guards against repeats; the outcome kept is the original's. */

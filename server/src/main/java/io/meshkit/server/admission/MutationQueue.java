@@ -78,6 +78,10 @@ public final class MutationQueue {
             this.identity = identity;
         }
 
+        public boolean isWaiting() {
+            return !started.isDone();
+        }
+
         /** Completes when the mutation may start, or fails with OVERLOADED after at most half of the remaining time. */
         public CompletableFuture<Void> started(long remainingMs) {
             return Refusals.unlessWithin(

@@ -5,6 +5,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.domain.kernel.Dedupe;
+import io.meshkit.domain.kernel.Requests;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Denials;
@@ -21,11 +23,14 @@ import io.meshkit.v1.MutationResult;
 import io.omnirelay.transport.WireForm;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
  * The path of every mutation: its turn in the queue, request id, stateless validation, then the leader, locally or
- * forwarded once. A dry run is not written to the log: it is decided on a snapshot taken after a read barrier.
+ * forwarded once. A dry run is not written to the log: it is decided on a snapshot taken after a read barrier. A
+ * repeated mutation that would have to wait for its turn gets its stored outcome from such a snapshot.
  *
  * <p>Thread: any number; blocks the caller.
  */
@@ -78,20 +83,47 @@ public final class Mutations {
     Message handle(Verb verb, Message request, Principal principal, Deadline deadline) {
         // Operators must be able to act on an overloaded quorum.
         if (verb.rule().getScope() == Scope.SCOPE_ADMIN) {
-            return run(verb, request, principal, deadline);
+            return run(verb, request, principal, deadline, proposals::submit);
         }
         try (MutationQueue.Turn turn = queue.join(principal.name())) {
-            Waits.await(turn.started(deadline.remainingMs()), deadline);
-            return run(verb, request, principal, deadline);
+            if (!turn.isWaiting() || !isRepeated(request, principal)) {
+                Waits.await(turn.started(deadline.remainingMs()), deadline);
+                return run(verb, request, principal, deadline, proposals::submit);
+            }
+        }
+        // If the repetition were refused, the caller would not learn what it has, such as a lease that it must keep
+        // alive.
+        return run(verb, request, principal, deadline, this::earlierOutcome);
+    }
+
+    private boolean isRepeated(Message request, Principal principal) {
+        try (StoreSnapshot snapshot = replica.snapshot()) {
+            return Dedupe.isKnown(
+                    snapshot, principal.name(), Requests.options(request).getRequestId());
         }
     }
 
-    private Message run(Verb verb, Message request, Principal principal, Deadline deadline) {
+    /** Uses the log only if the stored outcome has expired or was removed. */
+    private CommandOutcome earlierOutcome(Command command, Deadline deadline) {
+        barrier.confirm(deadline);
+        Optional<CommandOutcome> earlier;
+        try (StoreSnapshot snapshot = replica.snapshot()) {
+            earlier = stateMachine.earlierOutcome(snapshot, command);
+        }
+        return earlier.orElseGet(() -> proposals.submit(command, deadline));
+    }
+
+    private Message run(
+            Verb verb,
+            Message request,
+            Principal principal,
+            Deadline deadline,
+            BiFunction<Command, Deadline, CommandOutcome> decision) {
         Minting.Minted minted = minting.mint(request, principal);
         Command command = command(minted.request(), principal);
         requireUnderstood(command, deadline);
         CommandOutcome outcome =
-                Commands.options(command).getDryRun() ? dryRun(command, deadline) : proposals.submit(command, deadline);
+                Commands.options(command).getDryRun() ? dryRun(command, deadline) : decision.apply(command, deadline);
         if (outcome.hasRejection()) {
             ErrorCode code = ErrorCode.ofName(outcome.getRejection().getCode());
             if (code == ErrorCode.FORBIDDEN || code == ErrorCode.UNAUTHENTICATED) {

@@ -85,6 +85,18 @@ class MutationsTest {
         return catchThrowableOfType(RegistryException.class, () -> register(request));
     }
 
+    private List<MutationQueue.Turn> fillTheQueue() {
+        return Stream.generate(() -> queue.join("other"))
+                .limit(QUEUE_RUNNING_MAX)
+                .toList();
+    }
+
+    private static RegisterPeerRequest registration(String peer, String requestId) {
+        return Peers.registration(peer).toBuilder()
+                .setOptions(MutationOptions.newBuilder().setRequestId(requestId))
+                .build();
+    }
+
     @Test
     void handle_onTheLeader_proposesHere() {
         PeerMutationResponse response = register(Peers.registration("p1"));
@@ -97,9 +109,7 @@ class MutationsTest {
 
     @Test
     void handle_whileTheQueueIsFull_isRefusedBeforeAnythingIsProposed() {
-        List<MutationQueue.Turn> running = Stream.generate(() -> queue.join("other"))
-                .limit(QUEUE_RUNNING_MAX)
-                .toList();
+        List<MutationQueue.Turn> running = fillTheQueue();
 
         RegistryException refusal = failure(Peers.registration("p1"));
 
@@ -108,6 +118,34 @@ class MutationsTest {
         running.getFirst().close();
         assertThat(register(Peers.registration("p1")).getPeer().getId()).isEqualTo("p1");
         assertThat(register(Peers.registration("p2")).getPeer().getId()).isEqualTo("p2");
+    }
+
+    @Test
+    void handle_repeatedWhileTheQueueIsFull_getsTheAnswerOfTheLogWithoutUsingIt() {
+        register(registration("p1", "first"));
+        PeerMutationResponse fromTheLog = register(registration("p1", "first"));
+        long index = replica.index();
+        var unused = fillTheQueue();
+
+        assertThat(register(registration("p1", "first"))).isEqualTo(fromTheLog);
+        assertThat(failure(registration("p2", "first"))).hasMessageContaining("was used for another mutation");
+
+        assertThat(fromTheLog.getResult().getReplayed()).isTrue();
+        assertThat(replica.index()).isEqualTo(index);
+        assertThat(replica.readIndexCalls).hasValue(2);
+    }
+
+    @Test
+    void handle_requestIdOfAnotherPrincipal_waitsForItsTurn() {
+        register(registration("p1", "first"));
+        var unused = fillTheQueue();
+        Principal other = TestAccess.principal("intruder", Scope.SCOPE_OPERATE);
+
+        RegistryException refusal = catchThrowableOfType(
+                RegistryException.class,
+                () -> mutations.handle(verb, registration("p1", "first"), other, Deadline.inMs(2_000)));
+
+        assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
     }
 
     @Test
