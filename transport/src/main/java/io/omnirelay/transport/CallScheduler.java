@@ -15,8 +15,8 @@ public interface CallScheduler extends Executor {
         return this;
     }
 
-    /** The executor that checks certificates and signs during the TLS handshakes of the gRPC port. */
-    default Executor forHandshakes() {
+    /** The executor that checks certificates and signs during one TLS handshake of the gRPC port. */
+    default Executor forHandshake() {
         return this;
     }
 

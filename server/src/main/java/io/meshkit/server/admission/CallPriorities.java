@@ -12,7 +12,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides what runs first on a busy node: the later steps of calls that have started; then keep-alives, administration
+ * Decides what runs first on a busy node: the later steps of calls and handshakes that have started; then keep-alives, administration
  * and health checks; then small calls; then lists, streams and TLS handshakes. Frequent keep-alives start in
  * {@link Bursts}. Thread: any number.
  */
@@ -46,13 +46,16 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
     }
 
     @Override
-    public Executor forHandshakes() {
-        return paced(Priority.LOW);
+    public Executor forHandshake() {
+        return startingWith(paced(Priority.LOW));
     }
 
     @Override
     public Executor forCall(MethodDescriptor<?, ?> method) {
-        Executor first = Admission.Kind.isKeepAlive(method) ? keepAlives : paced(priority(method, scopes));
+        return startingWith(Admission.Kind.isKeepAlive(method) ? keepAlives : paced(priority(method, scopes)));
+    }
+
+    private Executor startingWith(Executor first) {
         AtomicBoolean started = new AtomicBoolean();
         return task -> (started.getAndSet(true) ? laterSteps : first).execute(task);
     }

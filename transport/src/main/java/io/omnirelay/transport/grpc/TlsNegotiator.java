@@ -19,6 +19,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
 import java.time.Duration;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
 
 /**
@@ -30,13 +31,13 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
 
     private final SslContext tls;
     private final Duration timeout;
-    private final Executor executor;
+    private final Supplier<Executor> executors;
 
-    /** @param executor checks certificates and signs, so that the I/O threads do not have to */
-    TlsNegotiator(SslContext tls, Duration timeout, Executor executor) {
+    /** @param executors one for each handshake, which checks certificates and signs instead of the I/O thread */
+    TlsNegotiator(SslContext tls, Duration timeout, Supplier<Executor> executors) {
         this.tls = tls;
         this.timeout = timeout;
-        this.executor = executor;
+        this.executors = executors;
     }
 
     @Override
@@ -61,7 +62,7 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
-            SslHandler ssl = new SslHandler(tls.newEngine(ctx.alloc()), executor);
+            SslHandler ssl = new SslHandler(tls.newEngine(ctx.alloc()), executors.get());
             ssl.setHandshakeTimeoutMillis(timeout.toMillis());
             ctx.pipeline().addBefore(ctx.name(), null, ssl);
         }
