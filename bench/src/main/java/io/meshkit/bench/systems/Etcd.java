@@ -122,7 +122,8 @@ final class Etcd extends Contender {
                 .map(URI::create)
                 .map(uri -> new InetSocketAddress(uri.getHost(), uri.getPort()))
                 .toList();
-        return number -> new EtcdInstance(new GrpcConnection(addresses, tls, number));
+        GrpcNodes nodes = new GrpcNodes(addresses, tls);
+        return number -> new EtcdInstance(new GrpcConnection(nodes, number));
     }
 
     private String leader() {

@@ -29,7 +29,7 @@ final class EtcdInstance implements Instance {
     }
 
     @Override
-    public Lease register(String service, String id) throws IOException {
+    public Lease register(String service, String id) throws IOException, InterruptedException {
         Long earlier = granted.get(id);
         long lease = earlier == null ? grant() : earlier;
         PutRequest put = PutRequest.newBuilder()
@@ -53,7 +53,7 @@ final class EtcdInstance implements Instance {
                 connection.call(LeaseGrpc.getLeaseKeepAliveMethod(), keepAlive).getTTL() > 0;
     }
 
-    private long grant() throws IOException {
+    private long grant() throws IOException, InterruptedException {
         LeaseGrantRequest request =
                 LeaseGrantRequest.newBuilder().setTTL(TTL.toSeconds()).build();
         return connection.call(LeaseGrpc.getLeaseGrantMethod(), request).getID();

@@ -8,12 +8,8 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -23,51 +19,40 @@ import org.jspecify.annotations.Nullable;
 final class GrpcConnection implements AutoCloseable {
     private static final long CALL_SECONDS = 5;
 
-    private final List<InetSocketAddress> nodes;
-    private final @Nullable SslContext tls;
-    private int node;
-    private ManagedChannel channel;
+    private final GrpcNodes nodes;
+    private final int instance;
+    private volatile @Nullable ManagedChannel channel;
 
-    /**
-     * @param tls   null for plain text
-     * @param first the index of the node to begin with, modulo their number
-     */
-    GrpcConnection(List<InetSocketAddress> nodes, @Nullable SslContext tls, int first) {
+    GrpcConnection(GrpcNodes nodes, int instance) {
         this.nodes = nodes;
-        this.tls = tls;
-        this.node = first;
-        this.channel = open();
+        this.instance = instance;
     }
 
-    private ManagedChannel open() {
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(nodes.get(node % nodes.size()))
-                .directExecutor()
-                .disableRetry();
-        return (tls == null ? builder.usePlaintext() : builder.sslContext(tls)).build();
-    }
-
-    /** The channel, which goes to the next node if it could not connect to the last one. */
-    private synchronized ManagedChannel channel() {
-        if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-            channel.shutdownNow();
-            node++;
-            channel = open();
+    /** Connects when the channel is first needed, and again when its connection has ended. */
+    private synchronized ManagedChannel channel() throws IOException, InterruptedException {
+        ManagedChannel current = channel;
+        if (current == null || current.getState(false) != ConnectivityState.READY) {
+            close();
+            current = nodes.connect(instance);
+            channel = current;
         }
-        return channel;
+        return current;
     }
 
     /** Sends one request and returns the only response, even if the method is declared as a stream. */
-    <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws IOException {
+    <Q, R> R call(MethodDescriptor<Q, R> method, Q request) throws IOException, InterruptedException {
+        ManagedChannel connected = channel();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS);
         try {
-            return ClientCalls.blockingUnaryCall(channel(), method, options, request);
+            return ClientCalls.blockingUnaryCall(connected, method, options, request);
         } catch (StatusRuntimeException e) {
             throw new IOException(e);
         }
     }
 
     /** Sends one request and passes on the responses until the stream ends. */
-    <Q, R> void stream(MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse) throws InterruptedException {
+    <Q, R> void stream(MethodDescriptor<Q, R> method, Q request, Consumer<R> onResponse)
+            throws IOException, InterruptedException {
         CountDownLatch ended = new CountDownLatch(1);
         ClientCall<Q, R> call = channel().newCall(method, CallOptions.DEFAULT);
         call.start(
@@ -92,7 +77,10 @@ final class GrpcConnection implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
-        channel.shutdownNow();
+    public void close() {
+        ManagedChannel current = channel;
+        if (current != null) {
+            current.shutdownNow();
+        }
     }
 }

@@ -23,7 +23,7 @@ final class MeshKitInstance implements Instance {
     }
 
     @Override
-    public Lease register(String service, String id) throws IOException {
+    public Lease register(String service, String id) throws IOException, InterruptedException {
         RegisterPeerRequest request = RegisterPeerRequest.newBuilder()
                 .setOptions(MutationOptions.newBuilder().setRequestId("register-" + id))
                 .setPeer(Peer.newBuilder()
@@ -48,7 +48,7 @@ final class MeshKitInstance implements Instance {
     }
 
     @Override
-    public void watch(String service, Consumer<String> onChange) throws InterruptedException {
+    public void watch(String service, Consumer<String> onChange) throws IOException, InterruptedException {
         connection.stream(
                 WatchServiceGrpc.getWatchPeersMethod(),
                 WatchPeersRequest.newBuilder().setRole(service).build(),

@@ -89,6 +89,7 @@ final class MeshKitQuorum extends Contender {
         List<InetSocketAddress> addresses = context.endpoints().stream()
                 .map(endpoint -> new InetSocketAddress(endpoint.host(), endpoint.grpcPort()))
                 .toList();
-        return number -> new MeshKitInstance(new GrpcConnection(addresses, tls, number));
+        GrpcNodes nodes = new GrpcNodes(addresses, tls);
+        return number -> new MeshKitInstance(new GrpcConnection(nodes, number));
     }
 }
