@@ -33,6 +33,7 @@ final class Watcher {
     private final boolean untilSynced;
     private final boolean withPrevious;
     private final long bookmarkNanos;
+    private final BookmarkTimer bookmarks;
     private final LongSupplier accessRevision;
 
     /** The next revision to check; other threads read it to compute the lag. */
@@ -49,7 +50,6 @@ final class Watcher {
     private long stateRecords;
     private boolean synced;
     private boolean reading;
-    private long sentNanos;
     private long checkedNanos;
     /** The access revision against which the caller's rights were last checked. */
     private long checkedRevision;
@@ -80,7 +80,7 @@ final class Watcher {
         this.next = plan.next();
         this.stateMissing = plan.withState();
         this.statePlace = NO_PLACE;
-        this.sentNanos = nowNanos;
+        this.bookmarks = new BookmarkTimer(bookmarkNanos, nowNanos);
         this.checkedNanos = nowNanos;
         // Not the current revision: it may have grown since the watch was admitted.
         this.checkedRevision = -1;
@@ -183,7 +183,7 @@ final class Watcher {
     }
 
     private boolean hasNothingToSend(long newest, long nowNanos) {
-        return !stateMissing && synced && next > newest && nowNanos - sentNanos < bookmarkNanos;
+        return !stateMissing && synced && next > newest && !bookmarks.isDue(nowNanos);
     }
 
     /** Sends the revision if it matches the filter, and moves on. @return whether anything was sent */
@@ -275,7 +275,7 @@ final class Watcher {
     }
 
     private void bookmarkIfDue(long nowNanos, long newest) {
-        if (ended || nowNanos - sentNanos < bookmarkNanos) {
+        if (ended || !bookmarks.isDue(nowNanos)) {
             return;
         }
         WatchResponse bookmark = WatchResponse.newBuilder()
@@ -283,6 +283,7 @@ final class Watcher {
                 .setBookmark(WatchBookmark.newBuilder().setNodeRevision(Math.max(newest, next - 1)))
                 .build();
         send(EncodedBody.of(bookmark, "bookmark").withToken(token(next - 1)));
+        bookmarks.bookmarkSent(nowNanos);
     }
 
     /** Ends the stream if the credential has expired or was revoked, even if the receiver does not read. */
@@ -306,7 +307,7 @@ final class Watcher {
 
     private void send(EncodedMessage message) {
         delivered++;
-        sentNanos = System.nanoTime();
+        bookmarks.messageSent(System.nanoTime());
         sink.send(message);
     }
 
