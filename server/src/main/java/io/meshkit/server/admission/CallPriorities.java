@@ -17,12 +17,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * {@link Bursts}. Thread: any number.
  */
 public final class CallPriorities implements CallScheduler, AutoCloseable {
+    private final Executor threads;
     private final TaskPacer pacer;
     private final Bursts keepAlives;
     private final Executor laterSteps;
     private final Map<String, Scope> scopes;
 
-    private CallPriorities(TaskPacer pacer, Map<String, Scope> scopes) {
+    CallPriorities(Executor threads, TaskPacer pacer, Map<String, Scope> scopes) {
+        this.threads = threads;
         this.pacer = pacer;
         this.keepAlives = new Bursts(paced(Priority.HIGH));
         this.laterSteps = paced(Priority.STARTED);
@@ -37,7 +39,7 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
         TaskPacer pacer = new TaskPacer(threads, System::nanoTime);
         metrics.register("meshkit_admission_tasks_waiting", (Gauge<Integer>) pacer::waiting);
         pacer.start();
-        return new CallPriorities(pacer, scopes);
+        return new CallPriorities(threads, pacer, scopes);
     }
 
     @Override
@@ -47,17 +49,20 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
 
     @Override
     public Executor forHandshake() {
-        return startingWith(paced(Priority.LOW));
+        return inSteps(paced(Priority.LOW), laterSteps);
     }
 
     @Override
     public Executor forCall(MethodDescriptor<?, ?> method) {
-        return startingWith(Admission.Kind.isKeepAlive(method) ? keepAlives : paced(priority(method, scopes)));
+        // The later steps of a keep-alive are few and short, so they need not wait behind those of other calls.
+        return Admission.Kind.isKeepAlive(method)
+                ? inSteps(keepAlives, threads)
+                : inSteps(paced(priority(method, scopes)), laterSteps);
     }
 
-    private Executor startingWith(Executor first) {
+    private static Executor inSteps(Executor first, Executor later) {
         AtomicBoolean started = new AtomicBoolean();
-        return task -> (started.getAndSet(true) ? laterSteps : first).execute(task);
+        return task -> (started.getAndSet(true) ? later : first).execute(task);
     }
 
     /** For work that a call does on other threads than its own, such as reading the initial state of a watch. */
