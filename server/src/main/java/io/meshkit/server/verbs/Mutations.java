@@ -91,8 +91,7 @@ public final class Mutations {
                 return run(verb, request, principal, deadline, proposals::submit);
             }
         }
-        // If the repetition were refused, the caller would not learn what it has, such as a lease that it must keep
-        // alive.
+        // A caller whose retries were refused would not learn the outcome, such as a lease that it must keep alive.
         return run(verb, request, principal, deadline, this::earlierOutcome);
     }
 
