@@ -11,10 +11,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Holds back the expiry of peers when too many would expire at once: the fault is then more likely in the registry or
- * the network than in the peers. Guarded by the lessor.
+ * the network than in the peers. While they are coming back, it waits for the rest, for at most one window. Guarded by
+ * the lessor.
  */
 final class ExpiryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(ExpiryGuard.class);
+
+    /** After this long without the return of a peer, the others count as gone. */
+    static final long RETURN_PAUSE_MS = 5_000;
 
     private final Supplier<LeaseSettings> settings;
     private final LeaseMetrics metrics;
@@ -26,6 +30,10 @@ final class ExpiryGuard {
 
     private String releaseReason = "";
     private long engagedAtMs;
+    /** When too many peers were last due. */
+    private long tooManyNanos;
+    /** Until when more peers are expected to return. */
+    private long returningUntilNanos;
 
     ExpiryGuard(Supplier<LeaseSettings> settings, LeaseMetrics metrics, InstantSource clock) {
         this.settings = settings;
@@ -55,8 +63,15 @@ final class ExpiryGuard {
         together.addAll(recent.keySet());
         // Peers that expired within the window count towards the total, too.
         long max = expiriesMax(Math.max(peers, together.size()));
-        boolean holds = any && together.size() > max;
+        boolean tooMany = together.size() > max;
+        if (tooMany) {
+            tooManyNanos = nowNanos;
+        }
+        boolean returning =
+                engagedAtMs > 0 && nowNanos - returningUntilNanos < 0 && nowNanos - tooManyNanos < windowNanos;
+        boolean holds = any && (tooMany || returning);
         if (holds && engagedAtMs == 0) {
+            returningUntilNanos = nowNanos;
             engagedAtMs = clock.millis();
             LOG.error(
                     "mass-expiry guard: {} of {} peers would expire at once, more than {}; none does until they are"
@@ -89,8 +104,13 @@ final class ExpiryGuard {
         }
     }
 
-    /** The lease was kept alive after all, or has ended. */
-    void settled(long lease) {
+    /** A due lease was kept alive after all. */
+    void returned(long lease, long nowNanos) {
+        released.remove(lease);
+        returningUntilNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(RETURN_PAUSE_MS);
+    }
+
+    void ended(long lease) {
         released.remove(lease);
     }
 

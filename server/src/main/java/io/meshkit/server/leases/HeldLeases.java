@@ -222,7 +222,7 @@ final class HeldLeases {
 
     private void undue(HeldLease lease) {
         if (table.due().remove(lease.id()) != null) {
-            guard.settled(lease.id());
+            guard.returned(lease.id(), clock.now());
             table.wake(lease, lease.nextLook(checkpointNanos()));
         }
     }
@@ -261,7 +261,7 @@ final class HeldLeases {
         if (lease != null && lease.settling != null) {
             metrics.ended();
         }
-        guard.settled(id);
+        guard.ended(id);
         table.remove(id);
     }
 

@@ -276,21 +276,58 @@ class LessorTest {
         assertThat(log.settled.getLast().getSteps(0).getKind()).isEqualTo(LeaseStep.Kind.RENEW);
     }
 
-    @Test
-    void massExpiry_isHeld_untilTheyAreKeptAliveAgain() {
+    private List<Long> fortySilentPeers() {
         List<Long> leases = new ArrayList<>();
         for (int i = 0; i < 40; i++) {
             leases.add(register("p" + i, 3_000));
         }
         pass(60_000);
+        return leases;
+    }
+
+    private void keepAliveFor(long ms, List<Long> leases) {
+        for (long left = ms; left > 0; left -= 1_000) {
+            leader.lessor.keepAlive(leases, Deadline.inMs(10_000));
+            pass(1_000);
+        }
+    }
+
+    @Test
+    void peersThatReturnOneAfterTheOther_areWaitedFor() {
+        List<Long> leases = fortySilentPeers();
+
+        for (int back = 30; back <= 40; back++) {
+            keepAliveFor(2_000, leases.subList(0, back));
+            assertThat(leader.lessor.counts().suspect()).isZero();
+        }
+
+        assertThat(leader.lessor.counts().alive()).isEqualTo(40);
+        assertThat(leader.lessor.counts().guardEngaged()).isFalse();
+    }
+
+    @Test
+    void peerThatIsAlwaysLate_delaysTheExpiryOfOthersByAtMostTheWindow() {
+        List<Long> leases = fortySilentPeers();
+
+        for (long passed = 0; passed <= SETTINGS.guardWindowMs(); passed += 4_000) {
+            assertThat(status("p39")).isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
+            keepAlive(leases.get(35));
+            keepAliveFor(4_000, leases.subList(0, 35));
+        }
+
+        assertThat(status("p39")).isEqualTo(PeerStatus.PEER_STATUS_SUSPECT);
+    }
+
+    @Test
+    void massExpiry_isHeld_untilTheyAreKeptAliveAgain() {
+        List<Long> leases = fortySilentPeers();
         LeaseCounts counts = leader.lessor.counts();
         assertThat(counts.guardEngaged()).isTrue();
         assertThat(counts.held()).isEqualTo(40);
         assertThat(counts.alive()).isEqualTo(40);
         assertThat(counts.guardExpiriesMax()).isEqualTo(12);
 
-        leader.lessor.keepAlive(leases.subList(0, 30), Deadline.inMs(10_000));
-        pass(1_000);
+        keepAliveFor(ExpiryGuard.RETURN_PAUSE_MS + 1_000, leases.subList(0, 30));
         assertThat(leader.lessor.counts().guardEngaged()).isFalse();
         assertThat(leader.lessor.counts().suspect()).isEqualTo(10);
         assertThat(status("p0")).isEqualTo(PeerStatus.PEER_STATUS_ALIVE);
