@@ -22,8 +22,6 @@ import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.StateRow;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -103,7 +101,7 @@ public final class HistoricalView {
             if (bytes > BYTES_MAX) {
                 return new Seen.Gone(gone(state, revision));
             }
-            for (RecordChange change : new ArrayList<>(entry.getChangesList()).reversed()) {
+            for (RecordChange change : entry.getChangesList().reversed()) {
                 restore(past, RecordKinds.ofName(change.getKind()), change, FeatureLevel.of(state));
             }
         }
@@ -145,8 +143,7 @@ public final class HistoricalView {
         for (byte[] key : RowKeys.auditIndex(entry)) {
             past.delete(Tables.INDEX, key);
         }
-        List<RecordChange> changes = new ArrayList<>(entry.getChangesList());
-        for (RecordChange change : changes.reversed()) {
+        for (RecordChange change : entry.getChangesList().reversed()) {
             undo(past, RecordKinds.ofName(change.getKind()), change, entry.getRevision(), featureLevel);
         }
     }

@@ -12,9 +12,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Decides what runs first on a busy node: the later steps of calls and handshakes that have started; then keep-alives, administration
- * and health checks; then small calls; then lists, streams and TLS handshakes. Frequent keep-alives start in
- * {@link Bursts}. Thread: any number.
+ * Decides what runs first on a busy node: the later steps of calls and handshakes that have started; then keep-alives,
+ * administration and health checks; then small calls; then the start of lists, streams and TLS handshakes. Frequent
+ * keep-alives start in {@link Bursts}. Thread: any number.
  */
 public final class CallPriorities implements CallScheduler, AutoCloseable {
     private final Executor threads;

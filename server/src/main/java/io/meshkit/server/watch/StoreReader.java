@@ -69,6 +69,7 @@ final class StoreReader {
         WatchFilter filter = watcher.filter();
         long revision = watcher.stateRevision();
         long newest = StateMeta.revision(snapshot);
+        // An unchanged state can be read even if its revision is too old to be reconstructed.
         boolean unchanged = revision <= newest && feed.isSameState(revision, newest, filter.topics());
         // When a fleet starts, undoing everybody else's changes would cost far more than reading the state.
         switch (HistoricalView.selectionAt(

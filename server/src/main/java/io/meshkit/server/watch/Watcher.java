@@ -32,7 +32,9 @@ final class Watcher {
 
     private final boolean untilSynced;
     private final boolean withPrevious;
-    private final long bookmarkNanos;
+    /** The longest time between two checks of the caller's rights. */
+    private final long recheckNanos;
+
     private final BookmarkTimer bookmarks;
     private final LongSupplier accessRevision;
 
@@ -75,7 +77,7 @@ final class Watcher {
         this.target = plan.target();
         this.untilSynced = plan.options().getUntilSynced();
         this.withPrevious = !plan.options().getOmitPrevious();
-        this.bookmarkNanos = bookmarkNanos;
+        this.recheckNanos = bookmarkNanos;
         this.accessRevision = accessRevision;
         this.next = plan.next();
         this.stateMissing = plan.withState();
@@ -289,7 +291,7 @@ final class Watcher {
     /** Ends the stream if the credential has expired or was revoked, even if the receiver does not read. */
     private void checkRights(long nowNanos) {
         long revision = accessRevision.getAsLong();
-        if (revision == checkedRevision && nowNanos - checkedNanos < bookmarkNanos) {
+        if (revision == checkedRevision && nowNanos - checkedNanos < recheckNanos) {
             return;
         }
         checkedRevision = revision;
