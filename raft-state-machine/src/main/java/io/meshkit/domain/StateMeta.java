@@ -4,6 +4,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.PeerIndexes;
+import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
@@ -117,6 +118,7 @@ public final class StateMeta {
         if (row.getFeatureLevel() < FeatureLevel.NEWEST) {
             PeerIndexes.backfill(
                     view, FeatureLevel.of(row), FeatureLevel.NEWEST, key -> batch.put(Tables.INDEX, key, Bytes.NONE));
+            ShardLabels.beginOffline(view, FeatureLevel.of(row), batch);
             row = row.toBuilder()
                     .setFeatureLevel(FeatureLevel.NEWEST)
                     .setFeatureVersion(version)

@@ -31,6 +31,7 @@ import io.meshkit.v1.Experiments;
 import io.meshkit.v1.FinishDrainRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.GetPeerRequest;
+import io.meshkit.v1.IndexShardLabelsRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.InvalidateRegionRequest;
 import io.meshkit.v1.Leaders;
@@ -80,6 +81,7 @@ class CommandsTest {
             RemoveLeftPeersRequest.getDescriptor(),
             RewindLogTimeRequest.getDescriptor(),
             SetPeerLimitRequest.getDescriptor(),
+            IndexShardLabelsRequest.getDescriptor(),
             RecoverRequest.getDescriptor(),
             RaiseFeatureLevelRequest.getDescriptor(),
             SeedAccessRequest.getDescriptor(),

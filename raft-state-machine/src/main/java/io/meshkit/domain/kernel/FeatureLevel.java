@@ -37,6 +37,8 @@ public final class FeatureLevel {
     public static final int RELEASE_AFTER_CLAIM = 3;
     /** Peers are indexed by role, by label and by the time they left. Those that left long ago can be removed. */
     public static final int PEER_INDEXES = 3;
+    /** Shards are indexed by label. */
+    public static final int SHARD_LABELS = 3;
     /** The limit on peers can be changed. */
     public static final int PEER_LIMIT = 3;
 

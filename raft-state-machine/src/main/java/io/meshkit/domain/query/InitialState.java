@@ -10,7 +10,6 @@ import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.RegistryRecord;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.TreeSet;
@@ -83,11 +82,12 @@ public final class InitialState {
             byte[] tag = {indexed.within()[0]};
             TreeSet<byte[]> keys = new TreeSet<>(Keys::compare);
             for (byte[] prefix : indexed.prefixes()) {
-                Range range = Range.prefix(Tables.INDEX, joined(prefix, indexed.within(), 1));
-                try (Cursor cursor = (after.length == 0 ? range : range.after(joined(prefix, after, 1))).scan(view)) {
+                Range range = Range.prefix(Tables.INDEX, Range.joined(prefix, indexed.within(), 1));
+                try (Cursor cursor =
+                        (after.length == 0 ? range : range.after(Range.joined(prefix, after, 1))).scan(view)) {
                     // One more than fits, so that the piece is known to be full.
                     for (int i = 0; i <= PIECE_ROWS && cursor.next(); i++) {
-                        keys.add(joined(tag, cursor.key(), prefix.length));
+                        keys.add(Range.joined(tag, cursor.key(), prefix.length));
                     }
                 }
             }
@@ -116,12 +116,5 @@ public final class InitialState {
                 .filter(kind -> kind.tag() == key[0])
                 .findFirst()
                 .orElseThrow();
-    }
-
-    /** The head, followed by the tail from the offset on. */
-    private static byte[] joined(byte[] head, byte[] tail, int offset) {
-        byte[] key = Arrays.copyOf(head, head.length + tail.length - offset);
-        System.arraycopy(tail, offset, key, head.length, tail.length - offset);
-        return key;
     }
 }

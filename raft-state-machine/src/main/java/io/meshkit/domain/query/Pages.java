@@ -6,6 +6,8 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rows.Tokens;
 import io.meshkit.domain.rows.Tokens.Opened;
 import io.meshkit.domain.rows.Tokens.Purpose;
@@ -97,9 +99,16 @@ final class Pages {
         return cursor(view, request).stream().mapToLong(Opened.Valid::revision).findFirst();
     }
 
-    /** The key of the previous page's last row; empty for a first page and for an invalid cursor. */
-    static Optional<byte[]> place(StoreView view, Message request) {
-        return cursor(view, request).map(Opened.Valid::place);
+    /**
+     * The range of the index prefix that has the fewest rows; empty if the list has to read the records themselves. Later
+     * pages stay in the range of the first, even if the quorum has got more indexes.
+     */
+    static Optional<Range> narrowestIndex(StoreView view, Message request, List<byte[]> prefixes) {
+        Optional<byte[]> place = cursor(view, request).map(Opened.Valid::place);
+        return (place.isPresent() ? prefixes.stream() : Rows.narrowest(view, prefixes).stream())
+                .map(prefix -> Range.prefix(Tables.INDEX, prefix))
+                .filter(range -> place.isEmpty() || range.contains(place.get()))
+                .findFirst();
     }
 
     private static Optional<Opened.Valid> cursor(StoreView view, Message request) {

@@ -8,7 +8,6 @@ import io.meshkit.domain.records.PeerIndexes;
 import io.meshkit.domain.records.PeerKind;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
-import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.LabelSelector;
@@ -20,7 +19,6 @@ import io.meshkit.v1.ListPeersResponse;
 import io.meshkit.v1.Peer;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
 /** Reads peers. */
 public final class PeerQueries {
@@ -59,7 +57,8 @@ public final class PeerQueries {
         }
         return new RecordList<>(
                         PEER,
-                        range(view, request),
+                        Pages.narrowestIndex(view, request, prefixes(view, request))
+                                .orElse(Range.kind(RowKeys.PEER)),
                         PeerQueries::ofIndex,
                         Filters.isNone(request, "cluster_id") ? Filters.all() : filter,
                         sorting)
@@ -80,18 +79,6 @@ public final class PeerQueries {
                 && Filters.equal(request.getRegion(), peer.getRegion())
                 && Filters.within(search, peer.getId())
                 && selector.matches(peer.getMeta().getLabelsMap());
-    }
-
-    /** The narrowest range for the list. Later pages stay in that of the first, even if the quorum has got more indexes. */
-    private static Range range(StoreView view, ListPeersRequest request) {
-        List<byte[]> prefixes = prefixes(view, request);
-        Stream<byte[]> eligible = Pages.place(view, request)
-                .map(place -> prefixes.stream()
-                        .filter(prefix -> Range.prefix(Tables.INDEX, prefix).contains(place)))
-                .orElseGet(() -> Rows.narrowest(view, prefixes).stream());
-        return eligible.findFirst()
-                .map(prefix -> Range.prefix(Tables.INDEX, prefix))
-                .orElse(Range.kind(RowKeys.PEER));
     }
 
     /** See {@link PeerIndexes#prefixes}; the request must be valid. */

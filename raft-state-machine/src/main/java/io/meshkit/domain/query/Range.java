@@ -5,6 +5,7 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.Table;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,6 +21,13 @@ record Range(Table table, byte[] from, byte @Nullable [] to, boolean descending)
     /** All records of a kind. */
     static Range kind(int tag) {
         return prefix(Tables.RECORDS, new byte[] {(byte) tag});
+    }
+
+    /** The head, followed by the tail from the offset on. */
+    static byte[] joined(byte[] head, byte[] tail, int offset) {
+        byte[] key = Arrays.copyOf(head, head.length + tail.length - offset);
+        System.arraycopy(tail, offset, key, head.length, tail.length - offset);
+        return key;
     }
 
     boolean contains(byte[] key) {

@@ -5,6 +5,7 @@ import static io.meshkit.domain.records.ShardKind.SHARD;
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -22,6 +23,7 @@ import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.Shard;
 import io.meshkit.v1.ShardHistory;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
@@ -67,8 +69,8 @@ public final class ShardQueries {
         }
         return new RecordList<>(
                         SHARD,
-                        range(request),
-                        ShardQueries::byNode,
+                        range(view, request),
+                        ShardQueries::ofIndex,
                         Filters.isNone(request, "namespace", "owner_node_id") ? Filters.all() : filter,
                         sorting)
                 .answer(view, request, request.getPage(), ListShardsResponse.newBuilder(), check);
@@ -91,26 +93,38 @@ public final class ShardQueries {
     }
 
     /** The narrowest range that contains all requested shards; always sorted by namespace and shard id. */
-    private static Range range(ListShardsRequest request) {
-        String owner = request.getOwnerNodeId();
+    private static Range range(StoreView view, ListShardsRequest request) {
         String namespace = request.getNamespace();
-        if (!owner.isEmpty()) {
-            return Range.prefix(
-                    Tables.INDEX,
-                    namespace.isEmpty() ? ShardKind.byOwnerPrefix(owner) : ShardKind.byOwnerPrefix(owner, namespace));
-        }
-        if (!request.getHolderNodeId().isEmpty()) {
-            return Range.prefix(Tables.INDEX, ShardKind.byHolderPrefix(request.getHolderNodeId()));
-        }
-        return namespace.isEmpty()
-                ? Range.kind(RowKeys.SHARD)
-                : Range.prefix(Tables.RECORDS, ShardKind.namespacePrefix(namespace));
+        List<byte[]> prefixes = prefixes(view, request).stream()
+                .map(prefix -> within(prefix, namespace))
+                .toList();
+        return Pages.narrowestIndex(view, request, prefixes)
+                .orElseGet(() -> Range.prefix(Tables.RECORDS, within(new byte[] {RowKeys.SHARD}, namespace)));
     }
 
-    /** The shard to which a row of the owner or holder index refers. */
-    private static RecordRef<Shard> byNode(byte[] row) {
+    /** Prefixes of index rows, each of which leads to all shards of the valid request. Namespace and shard id follow. */
+    static List<byte[]> prefixes(StoreView view, ListShardsRequest request) {
+        List<byte[]> prefixes = new ArrayList<>();
+        if (!request.getOwnerNodeId().isEmpty()) {
+            prefixes.add(ShardKind.byOwnerPrefix(request.getOwnerNodeId()));
+        } else if (!request.getHolderNodeId().isEmpty()) {
+            prefixes.add(ShardKind.byHolderPrefix(request.getHolderNodeId()));
+        }
+        prefixes.addAll(ShardLabels.prefixes(view, LabelSelector.ofChecked(request.getLabelSelector())));
+        return prefixes;
+    }
+
+    /** Narrows a prefix that a namespace follows. An empty namespace stands for any. */
+    static byte[] within(byte[] prefix, String namespace) {
+        return namespace.isEmpty() ? prefix : Range.joined(prefix, ShardKind.namespacePrefix(namespace), 1);
+    }
+
+    /** The shard to which a row under one of the {@link #prefixes} refers. */
+    private static RecordRef<Shard> ofIndex(byte[] row) {
         KeyReader key = new KeyReader(row);
-        key.tag();
+        if (key.tag() == RowKeys.SHARDS_BY_LABEL) {
+            key.text();
+        }
         key.text();
         return SHARD.ref(key.text(), key.text());
     }

@@ -114,7 +114,7 @@ public final class WatchFilter {
                         ? ofGroup(
                                 "shard",
                                 WatchTopics.ofShards(shards.getNamespace(), node),
-                                WatchRows.shards(shards.getNamespace(), node, shards.getIncludeAwaitingClaim()),
+                                WatchRows.shards(listOf(shards), shards.getIncludeAwaitingClaim()),
                                 record,
                                 hash)
                         : ofOne("shard", name, record, hash);
@@ -197,9 +197,7 @@ public final class WatchFilter {
         return new WatchFilter(
                 List.copyOf(kinds),
                 topics(kinds, namespace, request.getName()),
-                namespace.isEmpty()
-                        ? WatchRows.named(kinds.getFirst(), request.getName())
-                        : WatchRows.shards(namespace, "", false),
+                WatchRows.of(request),
                 (kind, name, any) -> Filters.equal(request.getName(), name)
                         && Filters.within(search, name)
                         && (namespace.isEmpty()

@@ -6,6 +6,8 @@ import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Rows;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.WatchRequest;
 import java.util.List;
 import java.util.function.Function;
 
@@ -36,15 +38,37 @@ sealed interface WatchRows {
                 .orElseGet(() -> ALL.apply(view));
     }
 
-    /** @param held also those that the node holds; an empty namespace or node stands for any */
-    static Function<StoreView, WatchRows> shards(String namespace, String nodeId, boolean held) {
+    /** @param held also the shards that the request's owner only holds */
+    static Function<StoreView, WatchRows> shards(ListShardsRequest request, boolean held) {
         return view -> {
-            byte[] within = namespace.isEmpty() ? new byte[] {RowKeys.SHARD} : ShardKind.namespacePrefix(namespace);
-            if (nodeId.isEmpty()) {
-                return new Records(within);
+            byte[] within = ShardQueries.within(new byte[] {RowKeys.SHARD}, request.getNamespace());
+            String node = request.getOwnerNodeId();
+            if (held && !node.isEmpty()) {
+                return new Indexed(List.of(ShardKind.byOwnerPrefix(node), ShardKind.byHolderPrefix(node)), within);
             }
-            byte[] owned = ShardKind.byOwnerPrefix(nodeId);
-            return new Indexed(held ? List.of(owned, ShardKind.byHolderPrefix(nodeId)) : List.of(owned), within);
+            return Rows.narrowest(view, ShardQueries.prefixes(view, request))
+                    .<WatchRows>map(prefix -> new Indexed(List.of(prefix), within))
+                    .orElse(new Records(within));
         };
+    }
+
+    /** For a watch of any kinds, which can use an index if it is about peers only or about shards only. */
+    static Function<StoreView, WatchRows> of(WatchRequest request) {
+        List<String> kinds = request.getKindsList();
+        if (!request.getName().isEmpty() && !kinds.isEmpty()) {
+            return named(kinds.getFirst(), request.getName());
+        }
+        String labels = request.getLabelSelector();
+        if (!request.getNamespace().isEmpty() || kinds.equals(List.of("shard"))) {
+            return shards(
+                    ListShardsRequest.newBuilder()
+                            .setNamespace(request.getNamespace())
+                            .setLabelSelector(labels)
+                            .build(),
+                    false);
+        }
+        return kinds.equals(List.of("peer"))
+                ? peers(ListPeersRequest.newBuilder().setLabelSelector(labels).build())
+                : ALL;
     }
 }

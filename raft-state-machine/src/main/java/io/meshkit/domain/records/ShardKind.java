@@ -3,6 +3,7 @@ package io.meshkit.domain.records;
 import com.google.protobuf.Parser;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.Bytes;
@@ -25,7 +26,7 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Shards, found by namespace and id, by owner, by leader and by holder; each has a history. */
+/** Shards, found by namespace and id, by owner, by leader, by holder and by label; each has a history. */
 public final class ShardKind implements RecordKind<Shard> {
     public static final ShardKind SHARD = new ShardKind();
 
@@ -101,6 +102,16 @@ public final class ShardKind implements RecordKind<Shard> {
         addIndexKey(keys, RowKeys.SHARDS_BY_OWNER, shard.getOwnerNodeId(), shard);
         addIndexKey(keys, RowKeys.SHARDS_BY_LEADER, shard.getLeaderId(), shard);
         addIndexKey(keys, RowKeys.SHARDS_BY_HOLDER, shard.getHolder().getNodeId(), shard);
+        return keys;
+    }
+
+    @Override
+    public List<byte[]> indexKeys(Shard shard, int featureLevel) {
+        if (featureLevel < FeatureLevel.SHARD_LABELS || shard.getMeta().getLabelsCount() == 0) {
+            return indexKeys(shard);
+        }
+        List<byte[]> keys = ShardLabels.keys(shard);
+        keys.addAll(indexKeys(shard));
         return keys;
     }
 

@@ -71,7 +71,11 @@ final class RestoredRecords {
             new Removed(
                     ShardKind.SHARD,
                     true,
-                    List.of(RowKeys.SHARDS_BY_OWNER, RowKeys.SHARDS_BY_LEADER, RowKeys.SHARDS_BY_HOLDER)),
+                    List.of(
+                            RowKeys.SHARDS_BY_OWNER,
+                            RowKeys.SHARDS_BY_LEADER,
+                            RowKeys.SHARDS_BY_HOLDER,
+                            RowKeys.SHARDS_BY_LABEL)),
             new Removed(ConfigKind.CONFIG, true, List.of()),
             new Removed(LeadershipKind.LEADERSHIP, false, List.of()),
             new Removed(IssuingPolicyKind.ISSUING_POLICY, true, List.of()),

@@ -63,6 +63,8 @@ public final class RowKeys {
     public static final int PEERS_BY_LABEL = 10;
     /** Time of the last change, peer that has left. */
     public static final int PEERS_BY_DEPARTURE = 11;
+    /** Label key, label value, shard. */
+    public static final int SHARDS_BY_LABEL = 12;
 
     /** Subject's kind, subject, binding. */
     public static final int BINDINGS_BY_SUBJECT = 20;

@@ -7,10 +7,12 @@ import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.records.PeerIndexes;
+import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Tokens;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
+import io.meshkit.v1.IndexShardLabelsRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
@@ -36,6 +38,10 @@ public final class UpkeepHandlers {
                         (request, check) -> {},
                         (context, request) -> ExpiredApprovals.sweep(context)),
                 new Upkeep<>(RemoveLeftPeersRequest.getDefaultInstance(), LeftPeers::check, LeftPeers::remove),
+                new Upkeep<>(
+                        IndexShardLabelsRequest.getDefaultInstance(),
+                        (request, check) -> {},
+                        (context, request) -> ShardLabels.nextStep(context)),
                 new Upkeep<>(
                         SetPeerLimitRequest.getDefaultInstance(),
                         UpkeepHandlers::check,
@@ -111,6 +117,7 @@ public final class UpkeepHandlers {
     private static void raise(CommandContext context, RaiseFeatureLevelRequest request) {
         if (request.getLevel() > context.featureLevel()) {
             PeerIndexes.backfill(context.view(), context.featureLevel(), request.getLevel(), context::putIndexRow);
+            ShardLabels.begin(context, request.getLevel());
             context.raiseFeatureLevel(request.getLevel(), request.getVersion());
         }
     }

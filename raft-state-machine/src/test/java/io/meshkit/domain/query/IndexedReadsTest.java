@@ -3,16 +3,21 @@ package io.meshkit.domain.query;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.Commands;
 import io.meshkit.domain.Make;
 import io.meshkit.domain.Registry;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.records.PeerKind;
 import io.meshkit.domain.records.ShardKind;
+import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.IndexShardLabelsRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListPeersResponse;
+import io.meshkit.v1.ListShardsRequest;
+import io.meshkit.v1.ListShardsResponse;
 import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordChange;
@@ -21,8 +26,11 @@ import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ResolveServiceRequest;
 import io.meshkit.v1.ResolveServiceResponse;
 import io.meshkit.v1.ServiceEndpoint;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.UpsertShardRequest;
 import io.meshkit.v1.WatchEventType;
 import io.meshkit.v1.WatchPeersRequest;
+import io.meshkit.v1.WatchRequest;
 import io.meshkit.v1.WatchShardsRequest;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -100,6 +108,11 @@ class IndexedReadsTest {
                         .setLabelSelector("a-tier=web,app=s2")
                         .build()))
                 .isEqualTo(two);
+        assertThat(watched(WatchRequest.newBuilder()
+                        .addKinds("peer")
+                        .setLabelSelector("app=s2")
+                        .build()))
+                .isEqualTo(two);
         assertThat(watched(WatchPeersRequest.newBuilder().setId("p21").build())).containsExactly("p21");
         assertThat(registry.query(
                                 ResolveServiceRequest.newBuilder().setName("s2").build(), ResolveServiceResponse.class)
@@ -171,6 +184,93 @@ class IndexedReadsTest {
                         .more())
                 .isTrue();
         assertThat(watched(request)).isEqualTo(ids);
+    }
+
+    private void putShard(String namespace, int number, String table) {
+        Shard.Builder shard = Make.shard(namespace, "p" + number, "").getShard().toBuilder();
+        shard.getMetaBuilder().putLabels("a-tier", "hot").putLabels("table", table);
+        assertThat(registry.mutate(
+                                UpsertShardRequest.newBuilder().setShard(shard).build())
+                        .error())
+                .isNull();
+    }
+
+    private List<String> listed(ListShardsRequest.Builder request) {
+        return registry.query(request.build(), ListShardsResponse.class).getShardsList().stream()
+                .map(Shard::getShardId)
+                .toList();
+    }
+
+    private void indexNextShards() {
+        assertThat(registry.apply(Commands.ofSystem(IndexShardLabelsRequest.getDefaultInstance(), "meshkit:upkeep"))
+                        .error())
+                .isNull();
+    }
+
+    private void assertShards(String namespace, String selector, List<String> expected) {
+        assertThat(listed(ListShardsRequest.newBuilder().setNamespace(namespace).setLabelSelector(selector)))
+                .isEqualTo(expected);
+        assertThat(watched(WatchShardsRequest.newBuilder()
+                        .setNamespace(namespace)
+                        .setLabelSelector(selector)
+                        .build()))
+                .isEqualTo(expected);
+        assertThat(watched(WatchRequest.newBuilder()
+                        .addKinds("shard")
+                        .setNamespace(namespace)
+                        .setLabelSelector(selector)
+                        .build()))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void shardsWithALabel_areFoundWithoutReadingOthers() {
+        registry.atNewestLevel();
+        IntStream.range(10, 90).forEach(i -> putShard(i < 25 ? "archive" : "orders", i, "t" + i / 10));
+        putShard("orders", 29, "t3");
+        damage(ShardKind.SHARD.ref("orders", "p29").key());
+        assertShards("", "a-tier=hot,table=t2", ids(20, 29));
+
+        damage(ShardKind.SHARD.ref("archive", "p20").key());
+        assertShards("orders", "a-tier=hot,table=t2", ids(25, 29));
+    }
+
+    @Test
+    void upgradedQuorum_indexesItsShardsInSteps_whileTheyAreReadAndChanged() {
+        IntStream.range(1_000, 3_000).forEach(i -> putShard("orders", i, "t" + i % 995));
+        registry.atNewestLevel();
+        assertThat(ShardLabels.needsStep(registry.store)).isTrue();
+        assertShards("", "table=t7", List.of("p1002", "p1997", "p2992"));
+        ListShardsRequest.Builder paged = ListShardsRequest.newBuilder()
+                .setLabelSelector("table=t7")
+                .setPage(PageRequest.newBuilder().setSize(1));
+        String cursor = registry.query(paged.build(), ListShardsResponse.class).getNextCursor();
+
+        putShard("orders", 1_002, "other");
+        putShard("orders", 1_003, "t7");
+        putShard("orders", 2_993, "t7");
+        indexNextShards();
+
+        assertThat(ShardLabels.needsStep(registry.store)).isFalse();
+        assertThat(listed(paged.setPage(PageRequest.newBuilder().setCursor(cursor))))
+                .containsExactly("p1997", "p2992");
+        assertThat(watched(WatchShardsRequest.newBuilder()
+                        .setLabelSelector("a-tier=hot")
+                        .build()))
+                .isEqualTo(ids(1_000, 3_000));
+        damage(ShardKind.SHARD.ref("orders", "p1002").key());
+        assertShards("", "table=t7", List.of("p1003", "p1997", "p2992", "p2993"));
+    }
+
+    @Test
+    void storeThatIsRaisedOffline_indexesItsShardsLater() {
+        IntStream.range(10, 30).forEach(i -> putShard("orders", i, "t" + i / 10));
+        registry.store.write(StateMeta.atNewestLevel(registry.store, "9.9"));
+        assertShards("", "table=t2", ids(20, 30));
+
+        indexNextShards();
+        damage(ShardKind.SHARD.ref("orders", "p10").key());
+        assertShards("", "table=t2", ids(20, 30));
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.policies.ExpiredApprovals;
+import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Tokens;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.RestoreFile;
@@ -20,6 +21,7 @@ import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
+import io.meshkit.v1.IndexShardLabelsRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
@@ -37,8 +39,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Maintains the state while this node leads: starts a new quorum at the newest feature level, installs the quorum's
- * key, imports the access file of the first start, sets the limit on peers, compacts the journal, and removes expired
- * approvals and peers that left long ago.
+ * key, imports the access file of the first start, sets the limit on peers, compacts the journal, completes the index of
+ * shard labels, and removes expired approvals and peers that left long ago.
  *
  * <p>Checks at intervals, and proposes at most one command at a time, so that upkeep never crowds out a mutation.
  * Thread: its own.
@@ -215,6 +217,9 @@ public final class LeaderUpkeep implements AutoCloseable {
                 return CompactJournalRequest.newBuilder()
                         .setKeepFromRevision(keepFrom.getAsLong())
                         .build();
+            }
+            if (ShardLabels.needsStep(view)) {
+                return IndexShardLabelsRequest.getDefaultInstance();
             }
             return ExpiredApprovals.exist(view, clock.millis() - CLOCK_SLACK_MS)
                     ? ForgetExpiredRequest.getDefaultInstance()

@@ -8,6 +8,7 @@ import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.records.ApprovalKind;
+import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Rows;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.CheckedClock;
@@ -23,8 +24,11 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PutActionPolicyRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
+import io.meshkit.v1.Shard;
+import io.meshkit.v1.UpsertShardRequest;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -122,15 +126,44 @@ class LeaderUpkeepTest {
             Await.until(() -> approvals() == 0);
             assertThat(peersMax()).isEqualTo(100_000);
 
-            replica.apply(Commands.withRequestId(
-                    Commands.ofSystem(
-                            RaiseFeatureLevelRequest.newBuilder()
-                                    .setLevel(FeatureLevel.PEER_LIMIT)
-                                    .build(),
-                            "meshkit:upkeep"),
-                    "raise"));
+            raiseLevel(FeatureLevel.PEER_LIMIT);
             Await.until(() -> peersMax() == 250_000);
         }
+    }
+
+    @Test
+    void shardLabels_areIndexedAfterAnUpgrade() throws Exception {
+        for (int i = 0; i < 400; i++) {
+            Shard.Builder shard = Shard.newBuilder()
+                    .setNamespace("orders")
+                    .setShardId("s" + i)
+                    .setStrategyId("rendezvous");
+            IntStream.range(0, 30).forEach(label -> shard.getMetaBuilder().putLabels("l" + label, "x"));
+            replica.apply(Commands.withRequestId(
+                    Commands.ofSystem(
+                            UpsertShardRequest.newBuilder().setShard(shard).build(), "test"),
+                    "shard-" + i));
+        }
+        raiseLevel(FeatureLevel.SHARD_LABELS);
+        assertThat(needsIndexStep()).isTrue();
+
+        try (LeaderUpkeep upkeep = upkeep()) {
+            assertThat(upkeep).isNotNull();
+            Await.until(() -> !needsIndexStep());
+        }
+    }
+
+    private boolean needsIndexStep() {
+        try (StoreSnapshot view = replica.snapshot()) {
+            return ShardLabels.needsStep(view);
+        }
+    }
+
+    private void raiseLevel(int level) {
+        replica.apply(Commands.withRequestId(
+                Commands.ofSystem(
+                        RaiseFeatureLevelRequest.newBuilder().setLevel(level).build(), "meshkit:upkeep"),
+                "raise"));
     }
 
     @Test
