@@ -30,9 +30,9 @@ import io.meshkit.v1.WatchShardsRequest;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -42,8 +42,7 @@ import java.util.function.Predicate;
  */
 public final class WatchFilter {
     private final List<String> kinds;
-    private final List<String> topics;
-    private final Function<StoreView, WatchRows> rows;
+    private final WatchScope scope;
     private final NamePredicate named;
     private final Predicate<RegistryRecord> record;
     private final byte[] hash;
@@ -60,15 +59,9 @@ public final class WatchFilter {
     }
 
     private WatchFilter(
-            List<String> kinds,
-            List<String> topics,
-            Function<StoreView, WatchRows> rows,
-            NamePredicate named,
-            Predicate<RegistryRecord> record,
-            byte[] hash) {
+            List<String> kinds, WatchScope scope, NamePredicate named, Predicate<RegistryRecord> record, byte[] hash) {
         this.kinds = kinds;
-        this.topics = topics;
-        this.rows = rows;
+        this.scope = scope;
         this.named = named;
         this.record = record;
         this.hash = hash;
@@ -90,7 +83,7 @@ public final class WatchFilter {
                 var matches = PeerQueries.filter(list, check);
                 Predicate<RegistryRecord> record = any -> matches.test(any.getPeer());
                 yield peers.getId().isEmpty()
-                        ? ofGroup("peer", WatchTopics.ofPeers(list), WatchRows.peers(list), record, hash)
+                        ? ofGroup("peer", WatchScope.peers(list), record, hash)
                         : ofOne("peer", peers.getId(), record, hash);
             }
             case WatchClustersRequest clusters -> {
@@ -109,12 +102,10 @@ public final class WatchFilter {
                 String name = shards.getShardId().isEmpty() ? "" : shards.getNamespace() + "/" + shards.getShardId();
                 var matches = shardFilter(shards, check);
                 Predicate<RegistryRecord> record = any -> matches.test(any.getShard());
-                String node = shards.getOwnerNodeId();
                 yield name.isEmpty()
                         ? ofGroup(
                                 "shard",
-                                WatchTopics.ofShards(shards.getNamespace(), node),
-                                WatchRows.shards(listOf(shards), shards.getIncludeAwaitingClaim()),
+                                WatchScope.shards(listOf(shards), shards.getIncludeAwaitingClaim()),
                                 record,
                                 hash)
                         : ofOne("shard", name, record, hash);
@@ -166,7 +157,8 @@ public final class WatchFilter {
                 .filter(ReplicatedScope::canCover)
                 .map(RecordKind::name)
                 .toList();
-        return new WatchFilter(kinds, kinds, WatchRows.ALL, new Replicated(request.getReplicated()), any -> true, hash);
+        return new WatchFilter(
+                kinds, WatchScope.ofKinds(kinds), new Replicated(request.getReplicated()), any -> true, hash);
     }
 
     /** Whether it is another region's, which needs the origins of changes. */
@@ -196,8 +188,7 @@ public final class WatchFilter {
         List<String> kinds = request.getKindsCount() == 0 ? RecordKinds.names() : request.getKindsList();
         return new WatchFilter(
                 List.copyOf(kinds),
-                topics(kinds, namespace, request.getName()),
-                WatchRows.of(request),
+                WatchScope.of(request, kinds),
                 (kind, name, any) -> Filters.equal(request.getName(), name)
                         && Filters.within(search, name)
                         && (namespace.isEmpty()
@@ -207,30 +198,13 @@ public final class WatchFilter {
                 hash);
     }
 
-    private static List<String> topics(List<String> kinds, String namespace, String name) {
-        if (!name.isEmpty()) {
-            return kinds.stream().map(kind -> WatchTopics.named(kind, name)).toList();
-        }
-        if (!namespace.isEmpty()) {
-            return kinds.contains("shard") ? List.of(WatchTopics.within(namespace)) : List.of();
-        }
-        return List.copyOf(kinds);
-    }
-
     /** @param name of a single record; empty for all records of the kind */
     private static WatchFilter ofOne(String kind, String name, Predicate<RegistryRecord> record, byte[] hash) {
-        List<String> kinds = List.of(kind);
-        return new WatchFilter(
-                kinds, topics(kinds, "", name), WatchRows.named(kind, name), exactly(name), record, hash);
+        return new WatchFilter(List.of(kind), WatchScope.named(kind, name), exactly(name), record, hash);
     }
 
-    private static WatchFilter ofGroup(
-            String kind,
-            String topic,
-            Function<StoreView, WatchRows> rows,
-            Predicate<RegistryRecord> record,
-            byte[] hash) {
-        return new WatchFilter(List.of(kind), List.of(topic), rows, exactly(""), record, hash);
+    private static WatchFilter ofGroup(String kind, WatchScope scope, Predicate<RegistryRecord> record, byte[] hash) {
+        return new WatchFilter(List.of(kind), scope, exactly(""), record, hash);
     }
 
     private static NamePredicate exactly(String asked) {
@@ -283,22 +257,22 @@ public final class WatchFilter {
     }
 
     WatchRows rows(StoreView view) {
-        return rows.apply(view);
+        return scope.rows().apply(view);
     }
 
-    /** A change that shares none of these topics ({@link WatchTopics#of}) does not match. */
-    public List<String> topics() {
-        return topics;
+    /** One or more groups of topics. A change that matches has a topic ({@link WatchTopics#of}) of every group. */
+    public List<List<String>> topics() {
+        return scope.topics();
     }
 
     /** Whether a change with these topics can match: a fast check before {@link #eventOf}. */
     public boolean mayConcern(Set<String> changed) {
-        for (String topic : topics) {
-            if (changed.contains(topic)) {
-                return true;
+        for (List<String> group : topics()) {
+            if (Collections.disjoint(changed, group)) {
+                return false;
             }
         }
-        return false;
+        return true;
     }
 
     /** Identifies the filter in resume tokens: {@link Tokens#HASH_BYTES} bytes. */

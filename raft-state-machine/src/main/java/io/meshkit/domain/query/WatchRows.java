@@ -7,7 +7,6 @@ import io.meshkit.domain.rows.Rows;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListShardsRequest;
-import io.meshkit.v1.WatchRequest;
 import java.util.List;
 import java.util.function.Function;
 
@@ -50,25 +49,5 @@ sealed interface WatchRows {
                     .<WatchRows>map(prefix -> new Indexed(List.of(prefix), within))
                     .orElse(new Records(within));
         };
-    }
-
-    /** For a watch of any kinds, which can use an index if it is about peers only or about shards only. */
-    static Function<StoreView, WatchRows> of(WatchRequest request) {
-        List<String> kinds = request.getKindsList();
-        if (!request.getName().isEmpty() && !kinds.isEmpty()) {
-            return named(kinds.getFirst(), request.getName());
-        }
-        String labels = request.getLabelSelector();
-        if (!request.getNamespace().isEmpty() || kinds.equals(List.of("shard"))) {
-            return shards(
-                    ListShardsRequest.newBuilder()
-                            .setNamespace(request.getNamespace())
-                            .setLabelSelector(labels)
-                            .build(),
-                    false);
-        }
-        return kinds.equals(List.of("peer"))
-                ? peers(ListPeersRequest.newBuilder().setLabelSelector(labels).build())
-                : ALL;
     }
 }

@@ -4,13 +4,14 @@ import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.services.Selection;
 import io.meshkit.domain.validation.LabelSelector;
 import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ListShardsRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.Shard;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedMap;
+import java.util.Map;
 
 /**
  * Coarse topics of changes and filters: a change can match a filter only if they share a topic. A filter's other
@@ -39,6 +40,7 @@ public final class WatchTopics {
             Shard shard = record.getShard();
             topics.add(ofNode(shard.getOwnerNodeId()));
             topics.add(ofNode(shard.getHolder().getNodeId()));
+            addLabels(SHARD, shard.getMeta().getLabelsMap(), topics);
         } else if (record.hasPeer()) {
             addGroups(record.getPeer(), topics);
         }
@@ -47,7 +49,7 @@ public final class WatchTopics {
     private static void addGroups(Peer peer, List<String> topics) {
         topics.add(ofRole(peer.getRole()));
         topics.add(ofCluster(peer.getClusterId()));
-        peer.getMeta().getLabelsMap().forEach((key, value) -> topics.add(ofLabel(key, value)));
+        addLabels(PEER, peer.getMeta().getLabelsMap(), topics);
     }
 
     /** The topics of all groups that the peer is in. */
@@ -57,33 +59,38 @@ public final class WatchTopics {
         return topics;
     }
 
-    /** A topic of all peers that belong to the service. */
-    public static String of(Selection service) {
+    /** The topics that every peer of the service has; at least one. */
+    public static List<String> of(Selection service) {
         return ofPeers(ListPeersRequest.newBuilder()
                 .setRole(service.role())
                 .setLabelSelector(service.service().getLabelSelector())
                 .build());
     }
 
-    /** A topic of all peers that the valid request matches. */
-    static String ofPeers(ListPeersRequest request) {
+    /** The topics that every peer has which the valid request matches; at least one. */
+    static List<String> ofPeers(ListPeersRequest request) {
+        List<String> topics = new ArrayList<>();
         if (!request.getRole().isEmpty()) {
-            return ofRole(request.getRole());
+            topics.add(ofRole(request.getRole()));
         }
-        SortedMap<String, String> labels =
-                LabelSelector.ofChecked(request.getLabelSelector()).required();
-        if (!labels.isEmpty()) {
-            return ofLabel(labels.firstKey(), labels.firstEntry().getValue());
+        addLabels(PEER, LabelSelector.ofChecked(request.getLabelSelector()).required(), topics);
+        if (!request.getClusterId().isEmpty()) {
+            topics.add(ofCluster(request.getClusterId()));
         }
-        return request.getClusterId().isEmpty() ? PEER : ofCluster(request.getClusterId());
+        return topics.isEmpty() ? List.of(PEER) : topics;
     }
 
-    /** A topic of the namespace's shards that the node owns or holds; an empty namespace or node stands for any. */
-    static String ofShards(String namespace, String nodeId) {
-        if (!nodeId.isEmpty()) {
-            return ofNode(nodeId);
+    /** The same for shards. The owner's topic includes the shards that it only holds. */
+    static List<String> ofShards(ListShardsRequest request) {
+        List<String> topics = new ArrayList<>();
+        if (!request.getOwnerNodeId().isEmpty()) {
+            topics.add(ofNode(request.getOwnerNodeId()));
         }
-        return namespace.isEmpty() ? SHARD : within(namespace);
+        addLabels(SHARD, LabelSelector.ofChecked(request.getLabelSelector()).required(), topics);
+        if (!request.getNamespace().isEmpty()) {
+            topics.add(within(request.getNamespace()));
+        }
+        return topics.isEmpty() ? List.of(SHARD) : topics;
     }
 
     private static String ofNode(String nodeId) {
@@ -98,8 +105,8 @@ public final class WatchTopics {
         return PEER + " cluster " + clusterId;
     }
 
-    private static String ofLabel(String key, String value) {
-        return PEER + " label " + key + "=" + value;
+    private static void addLabels(String kind, Map<String, String> labels, List<String> topics) {
+        labels.forEach((key, value) -> topics.add(kind + " label " + key + "=" + value));
     }
 
     static String named(String kind, String name) {
@@ -107,7 +114,7 @@ public final class WatchTopics {
     }
 
     /** Only shards have a namespace. */
-    static String within(String namespace) {
+    private static String within(String namespace) {
         return SHARD + "/" + namespace;
     }
 }

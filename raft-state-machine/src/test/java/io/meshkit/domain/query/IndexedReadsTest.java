@@ -283,6 +283,7 @@ class IndexedReadsTest {
         for (String service : List.of("s1", "s2", "s3")) {
             for (WatchPeersRequest.Builder request : List.of(
                     WatchPeersRequest.newBuilder().setRole(service),
+                    WatchPeersRequest.newBuilder().setLabelSelector("a-tier=web,app=" + service),
                     WatchPeersRequest.newBuilder().setLabelSelector("app=" + service))) {
                 WatchFilter filter = WatchFilter.of(request.build(), new Check());
                 assertThat(filter.mayConcern(new HashSet<>(WatchTopics.of(change))))

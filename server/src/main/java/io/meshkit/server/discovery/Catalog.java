@@ -20,6 +20,7 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Service;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -171,14 +172,17 @@ public final class Catalog {
                 .orElse(peers.keySet())
                 .forEach(id -> members.put(id, peers.get(id)));
         records.put(record.getName(), members);
-        recordsByTopic.put(WatchTopics.of(members.selection()), record.getName());
+        String leastCrowded = Collections.min(
+                WatchTopics.of(members.selection()),
+                Comparator.comparingInt(topic -> recordsByTopic.get(topic).size()));
+        recordsByTopic.put(leastCrowded, record.getName());
         recordsByNamespace.put(record.getShardNamespace(), record.getName());
     }
 
     private void removeRecord(String name) {
         Members members = records.remove(name);
         if (members != null) {
-            recordsByTopic.remove(WatchTopics.of(members.selection()), name);
+            WatchTopics.of(members.selection()).forEach(topic -> recordsByTopic.remove(topic, name));
             recordsByNamespace.remove(members.selection().service().getShardNamespace(), name);
         }
     }

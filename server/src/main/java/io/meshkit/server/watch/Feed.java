@@ -84,15 +84,20 @@ final class Feed {
      * Whether no revision from this one up to {@link #newest}, which must be read before, concerns a watch with these
      * topics.
      */
-    boolean isQuietFrom(long revision, List<String> topics) {
-        return touched.last(topics) < revision;
+    boolean isQuietFrom(long revision, List<List<String>> topics) {
+        for (List<String> group : topics) {
+            if (touched.last(group) < revision) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
      * Whether a watch with these topics is known to see the same records at both revisions. A restore does not announce
      * its records, but it skips revisions, and that counts as a change of every topic.
      */
-    boolean isSameState(long one, long other, List<String> topics) {
+    boolean isSameState(long one, long other, List<List<String>> topics) {
         return one == other || (Math.max(one, other) <= newest && isQuietFrom(Math.min(one, other) + 1, topics));
     }
 
@@ -118,7 +123,7 @@ final class Feed {
         return item != null && item.revision() == revision ? item : null;
     }
 
-    /** False only if the revision is in the feed, and has none of the filter's topics. */
+    /** False only if the revision is in the feed, and lacks a topic that the filter requires. */
     boolean mayConcern(long revision, WatchFilter filter) {
         FeedItem item = get(revision);
         return item == null || filter.mayConcern(item.topics());

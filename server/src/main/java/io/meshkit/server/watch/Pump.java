@@ -42,7 +42,7 @@ final class Pump {
     private final Thread thread;
     private volatile boolean resting;
 
-    /** For each revision up to this one, the watchers that have one of its topics were visited. */
+    /** For each revision up to this one, the watchers that it can match were visited. */
     private volatile long dispatched;
 
     private long visitedAllNanos = System.nanoTime();

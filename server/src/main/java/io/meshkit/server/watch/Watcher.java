@@ -100,7 +100,7 @@ final class Watcher {
     /**
      * The next revision that can concern it.
      *
-     * @param dispatched the watcher has had a turn after each revision up to this one that has one of its topics
+     * @param dispatched the watcher has had a turn after each revision up to this one that can match its filter
      */
     long nextAfter(long dispatched) {
         return caughtUp ? Math.max(next, dispatched + 1) : next;

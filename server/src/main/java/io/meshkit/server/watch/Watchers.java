@@ -3,6 +3,8 @@ package io.meshkit.server.watch;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -17,13 +19,19 @@ final class Watchers {
 
     synchronized void add(Watcher watcher) {
         all.add(watcher);
-        watcher.filter().topics().forEach(topic -> byTopic.put(topic, watcher));
+        // Any group finds all changes. The least crowded one avoids a topic that all filters share, such as env=prod.
+        Collections.min(watcher.filter().topics(), Comparator.comparingInt(this::count))
+                .forEach(topic -> byTopic.put(topic, watcher));
         empty = false;
+    }
+
+    private int count(List<String> topics) {
+        return topics.stream().mapToInt(topic -> byTopic.get(topic).size()).sum();
     }
 
     synchronized void remove(Watcher watcher) {
         all.remove(watcher);
-        watcher.filter().topics().forEach(topic -> byTopic.remove(topic, watcher));
+        watcher.filter().topics().forEach(group -> group.forEach(topic -> byTopic.remove(topic, watcher)));
         empty = all.isEmpty();
     }
 
@@ -35,7 +43,7 @@ final class Watchers {
         return new ArrayList<>(all);
     }
 
-    /** The watchers that a change with these topics can match. A watcher is listed once for each topic that it has. */
+    /** The watchers that a change with these topics can match. A watcher may be listed more than once. */
     synchronized List<Watcher> of(Set<String> topics) {
         List<Watcher> found = new ArrayList<>();
         for (String topic : topics) {

@@ -96,6 +96,12 @@ final class WatchFixture implements AutoCloseable {
     }
 
     RecordingSink watch(Message request, RecordingSink sink) {
+        sink.onReady = hub.add(open(request, sink));
+        return sink;
+    }
+
+    /** A watcher that the hub does not serve yet. */
+    Watcher open(Message request, RecordingSink sink) {
         WatchStarts.Begun begun = starts.begin(
                 new VerbRule("Watch", Scope.SCOPE_READ, VerbKind.VERB_KIND_WATCH, false),
                 request,
@@ -110,8 +116,7 @@ final class WatchFixture implements AutoCloseable {
                 () -> 0,
                 System.nanoTime());
         watcher.open(begun.opened());
-        sink.onReady = hub.add(watcher);
-        return sink;
+        return watcher;
     }
 
     long revision() {
