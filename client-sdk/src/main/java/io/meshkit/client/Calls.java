@@ -118,7 +118,8 @@ final class Calls implements CallContext {
                         .start();
             });
         }
-        return task(method, verb, request, settings, own).start();
+        CallTask<Q, R> task = task(method, verb, request, settings, own);
+        return own ? task.start() : task.startInTurn();
     }
 
     /** Whether the client is a test's fake, which has no nodes. */

@@ -48,7 +48,7 @@ import picocli.CommandLine.Option;
 public final class RunCommand implements Callable<Integer> {
     private static final String RESULTS = "bench.json";
     private static final String REPORT = "report.html";
-    private static final int OUTSTANDING_MAX = 10_000;
+    private static final int OUTSTANDING_MAX = 100_000;
     private static final int KEYS_MAX = 10_000_000;
     private static final int WATCHERS_MAX = 10_000;
 

@@ -15,6 +15,7 @@ import io.meshkit.client.internal.calls.Failures.Failure;
 import io.meshkit.client.internal.calls.MethodTraits.Hedging;
 import io.meshkit.client.internal.calls.NodeTransport.Route;
 import io.meshkit.client.internal.calls.PermitQueue.Waiter;
+import io.meshkit.options.VerbKind;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ErrorDetail.Applied;
 import java.time.Duration;
@@ -95,6 +96,40 @@ public final class CallTask<Q extends Message, R extends Message>
 
     /** Starts the first attempt. Cancelling the future cancels the attempts in flight. */
     public CompletableFuture<Reply<R>> start() {
+        observeEnd();
+        attempt();
+        return result;
+    }
+
+    /** As {@link #start}, but an ordinary mutation first waits for room in the {@link MutationWindow}. */
+    public CompletableFuture<Reply<R>> startInTurn() {
+        // Calls that are bound to a node which is down must not fill the window of all others.
+        if (traits.kind() != VerbKind.VERB_KIND_MUTATION
+                || traits.hedging() == Hedging.IF_LATE
+                || settings.node() != null) {
+            return start();
+        }
+        observeEnd();
+        MutationWindow.Turn turn = regionRoute.router().mutations().join(startNanos, deadlineNanos);
+        result.whenComplete((reply, failure) -> turn.end(context.nanoTime()));
+        if (turn.started.isDone()) {
+            attempt();
+            return result;
+        }
+        turn.started.thenAccept(started -> {
+            if (started && deadlineNanos - context.nanoTime() > 0) {
+                attempt();
+            } else {
+                giveUp(Failures.notStarted(), null);
+            }
+        });
+        if (!context.later(turn::expire, deadlineNanos - context.nanoTime())) {
+            turn.expire();
+        }
+        return result;
+    }
+
+    private void observeEnd() {
         context.scout().add(this);
         result.whenComplete((reply, failure) -> {
             context.scout().remove(this);
@@ -103,8 +138,6 @@ public final class CallTask<Q extends Message, R extends Message>
             }
             inFlight.keySet().forEach(CallAttempt::cancel);
         });
-        attempt();
-        return result;
     }
 
     @Override

@@ -107,6 +107,18 @@ public final class Failures {
         return new Failure(detail, false, false);
     }
 
+    /** The mutation has waited in the client until its deadline. */
+    static Failure notStarted() {
+        ErrorDetail detail = RegistryException.detail(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the mutation was not sent, because this client had " + MutationWindow.SIZE
+                                + " others in flight",
+                        "Make fewer mutations at a time, allow more time, or look at the quorum's status.")
+                .setApplied(ErrorDetail.Applied.APPLIED_NO)
+                .build();
+        return new Failure(detail, false, false);
+    }
+
     /** The request may have been sent, and there is no answer. */
     static Failure unanswered(NodeChannel node) {
         return of(Status.DEADLINE_EXCEEDED.withDescription("no answer in time"), null, node);

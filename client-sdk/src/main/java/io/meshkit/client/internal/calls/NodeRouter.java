@@ -18,6 +18,7 @@ public final class NodeRouter {
     private final String region;
     private volatile List<NodeChannel> nodes;
     private final AtomicInteger next;
+    private final MutationWindow mutations = new MutationWindow();
     private volatile @Nullable NodeChannel leader;
 
     /** Of the client's own endpoints. */
@@ -34,6 +35,10 @@ public final class NodeRouter {
     /** Empty for the client's own endpoints. */
     String region() {
         return region;
+    }
+
+    MutationWindow mutations() {
+        return mutations;
     }
 
     /** The region has other nodes now. */
