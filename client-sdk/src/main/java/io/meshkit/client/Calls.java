@@ -22,6 +22,7 @@ import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WhoAmIResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -51,6 +52,9 @@ final class Calls implements CallContext {
     private final PermitQueue permits = new PermitQueue();
     private final Latency latency = new Latency();
     private final ScheduledThreadPoolExecutor scheduler;
+    /** For each call that pauses before a retry, the action that fails it. */
+    private final Set<Runnable> paused = ConcurrentHashMap.newKeySet();
+
     private final ConcurrentMap<MethodDescriptor<?, ?>, MethodTraits> traits = new ConcurrentHashMap<>();
     private final AtomicLong learnedAtNanos = new AtomicLong(System.nanoTime() - RELEARN_NANOS);
     private final boolean followPrimary;
@@ -170,6 +174,12 @@ final class Calls implements CallContext {
         scheduler.shutdownNow();
     }
 
+    /** After the channels are closed, ends the calls that wait for a timer or for a node. */
+    void endWaiting() {
+        paused.forEach(ifClosed -> endPause(ifClosed, ifClosed));
+        permits.drain();
+    }
+
     @Override
     public Regions regions() {
         return regions;
@@ -223,6 +233,20 @@ final class Calls implements CallContext {
             return true;
         } catch (RejectedExecutionException e) {
             return false;
+        }
+    }
+
+    @Override
+    public void afterPause(Runnable task, Runnable ifClosed, long delayNanos) {
+        paused.add(ifClosed);
+        if (!later(() -> endPause(ifClosed, task), delayNanos)) {
+            endPause(ifClosed, ifClosed);
+        }
+    }
+
+    private void endPause(Runnable pause, Runnable then) {
+        if (paused.remove(pause)) {
+            then.run();
         }
     }
 

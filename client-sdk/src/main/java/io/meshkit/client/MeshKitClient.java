@@ -471,6 +471,6 @@ public class MeshKitClient implements AutoCloseable {
         calls.close();
         keeper.close();
         calls.regions().close();
-        calls.permits().drain();
+        calls.endWaiting();
     }
 }

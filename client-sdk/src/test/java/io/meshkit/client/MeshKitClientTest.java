@@ -7,6 +7,7 @@ import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.testing.Await;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.GetPeerRequest;
@@ -33,6 +34,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Order;
@@ -351,6 +353,27 @@ class MeshKitClientTest {
         long start = System.nanoTime();
         client(node).call(CORDON, CORDON_A);
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofMillis(400));
+    }
+
+    @Test
+    void close_failsCallsThatPauseBeforeARetry_andThoseThatWaitBehindThem() {
+        RegistryException busy = new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, "busy", "")
+                .setRetryDelay(RegistryException.millis(3_600_000))
+                .build());
+        FakeNode node = node("node-1").on(CORDON, q -> {
+            throw busy;
+        });
+        MeshKitClient client = client(node);
+        CallSettings settings = CallSettings.DEFAULT.withDeadline(Duration.ofHours(2));
+        List<CompletableFuture<PeerMutationResponse>> calls = Stream.generate(
+                        () -> client.callAsync(CORDON, CORDON_A, settings))
+                .limit(1_000)
+                .toList();
+        Await.until(() -> cordons(node) >= 900);
+
+        client.close();
+
+        Await.until(() -> calls.stream().allMatch(CompletableFuture::isCompletedExceptionally));
     }
 
     @Test

@@ -34,6 +34,9 @@ public interface CallContext {
     /** Runs the task after the pause, on a thread where it must not block; false if the client is closed. */
     boolean later(Runnable task, long delayNanos);
 
+    /** As {@link #later}, but runs {@code ifClosed} instead if the client is closed before the pause ends. */
+    void afterPause(Runnable task, Runnable ifClosed, long delayNanos);
+
     /** Notifies the call listeners. */
     void ended(CallReport report);
 

@@ -395,8 +395,8 @@ public final class CallTask<Q extends Message, R extends Message>
             giveUp(failure, info);
         } else if (pauseNanos == 0) {
             attempt();
-        } else if (!context.later(this::attempt, pauseNanos)) {
-            giveUp(failure, info);
+        } else {
+            context.afterPause(this::attempt, () -> giveUp(failure, info), pauseNanos);
         }
     }
 

@@ -100,6 +100,11 @@ final class FakeCalls implements CallContext {
     }
 
     @Override
+    public void afterPause(Runnable task, Runnable ifClosed, long delayNanos) {
+        later(task, delayNanos);
+    }
+
+    @Override
     public void ended(CallReport report) {}
 
     @Override
