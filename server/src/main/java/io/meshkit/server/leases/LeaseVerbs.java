@@ -27,12 +27,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The lease service on any node: answered here if this node leads, otherwise by the leader. Calls can be repeated:
  * extending a lease twice is the same as once. Thread: any number; blocks.
  */
 public final class LeaseVerbs {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseVerbs.class);
+    private static final long BACKGROUND_TIMEOUT_MS = 5_000;
     private static final VerbRule KEEP_ALIVE =
             Verb.of(LeaseServiceGrpc.getKeepAliveMethod()).access();
     private static final VerbRule LIST =
@@ -85,6 +89,18 @@ public final class LeaseVerbs {
                 NodeVerbs.name(ReleaseExpiryGuardRequest.getDefaultInstance()),
                 (request, principal, deadline) -> release((ReleaseExpiryGuardRequest) request, principal, deadline));
         return handlers;
+    }
+
+    /** Renews the leases as if the principal had sent a keep-alive. Returns at once, and reports no failure. */
+    public void keepAliveInBackground(List<Long> ids, Principal principal) {
+        KeepAliveRequest request = KeepAliveRequest.newBuilder().addAllIds(ids).build();
+        Thread.startVirtualThread(() -> {
+            try {
+                keepAlive(request, principal, Deadline.inMs(BACKGROUND_TIMEOUT_MS));
+            } catch (RuntimeException e) {
+                LOG.debug("could not renew the leases {}", ids, e);
+            }
+        });
     }
 
     private Message keepAlive(KeepAliveRequest request, Principal principal, Deadline deadline) {

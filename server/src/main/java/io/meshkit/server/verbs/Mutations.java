@@ -23,7 +23,9 @@ import io.meshkit.v1.MutationResult;
 import io.omnirelay.transport.WireForm;
 import java.io.IOException;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -44,6 +46,7 @@ public final class Mutations {
     private final RegistryStateMachine stateMachine;
     private final Minting minting;
     private final Denials denials;
+    private final BiConsumer<List<Long>, Principal> keepAlive;
     private final InstantSource clock;
 
     /**
@@ -52,6 +55,7 @@ public final class Mutations {
      * @param stateMachine    decides dry runs: the one that the replica applies
      * @param minting         draws random values before the log
      * @param denials         records callers that were refused when the mutation was applied
+     * @param keepAlive       starts to renew leases on behalf of a caller, and does not wait
      */
     public Mutations(
             Replica replica,
@@ -63,6 +67,7 @@ public final class Mutations {
             RegistryStateMachine stateMachine,
             Minting minting,
             Denials denials,
+            BiConsumer<List<Long>, Principal> keepAlive,
             InstantSource clock) {
         this.replica = replica;
         this.queue = queue;
@@ -73,6 +78,7 @@ public final class Mutations {
         this.stateMachine = stateMachine;
         this.minting = minting;
         this.denials = denials;
+        this.keepAlive = keepAlive;
         this.clock = clock;
     }
 
@@ -81,6 +87,18 @@ public final class Mutations {
      * @throws RegistryException if the mutation was rejected, or there is no answer
      */
     Message handle(Verb verb, Message request, Principal principal, Deadline deadline) {
+        Message response = runInTurn(verb, request, principal, deadline);
+        if (result(response).getReplayed()) {
+            // A caller that is still retrying is alive, but cannot renew a lease whose id it has not received.
+            List<Long> leases = GrantedLeases.of(request, response);
+            if (!leases.isEmpty()) {
+                keepAlive.accept(leases, principal);
+            }
+        }
+        return response;
+    }
+
+    private Message runInTurn(Verb verb, Message request, Principal principal, Deadline deadline) {
         // Operators must be able to act on an overloaded quorum.
         if (verb.rule().getScope() == Scope.SCOPE_ADMIN) {
             return run(verb, request, principal, deadline, proposals::submit);
@@ -147,9 +165,14 @@ public final class Mutations {
 
     /** Whether the mutation only led to a request for approval: then there is nothing to sign or hand out. */
     private static boolean isAskedFor(Message response) {
+        return !result(response).getApprovalId().isEmpty();
+    }
+
+    private static MutationResult result(Message response) {
         var field = response.getDescriptorForType().findFieldByName("result");
-        return response.getField(field) instanceof MutationResult result
-                && !result.getApprovalId().isEmpty();
+        return field != null && response.getField(field) instanceof MutationResult result
+                ? result
+                : MutationResult.getDefaultInstance();
     }
 
     private Command command(Message request, Principal principal) {

@@ -172,11 +172,12 @@ public final class ClientService {
         ListQueue lists = new ListQueue(
                 live.value("lists", now -> ListLimits.of(now.admission())), System::nanoTime, node.metrics());
         DiscoveryParts discovery = DiscoveryParts.start(node, clients, answers.barrier());
-        NodeVerbs nodeVerbs = nodeVerbs(others, reads, admission, discovery.statuses());
+        LeaseVerbs leases = leaseVerbs(others);
+        NodeVerbs nodeVerbs = nodeVerbs(others, leases, reads, admission, discovery.statuses());
         SteadyState steady = new SteadyState(replica, answers.status(), others.leadership());
         ProbeStreams probeStreams = new ProbeStreams(node.probes(), clients.access());
-        Services services =
-                new Services(mutations(new ExperimentGate(steady)), reads, nodeVerbs, watches::bind, requestTimeoutMs);
+        Services services = new Services(
+                mutations(new ExperimentGate(steady), leases), reads, nodeVerbs, watches::bind, requestTimeoutMs);
         ControlServices compatible = new ControlServices(reads, nodeVerbs, watches, config.node(), clock);
         Metrics.register(
                 node.metrics(),
@@ -242,7 +243,7 @@ public final class ClientService {
         LOG.info("{} of {} serves clients on {}", config.node(), config.clusterName(), config.listen());
     }
 
-    private Mutations mutations(ExperimentGate experiments) {
+    private Mutations mutations(ExperimentGate experiments, LeaseVerbs leases) {
         RaftLimits raft = config.raft().limits();
         int runningMax = raft.entryCommandsMax() * (raft.entriesInFlightMax() + 1);
         return new Mutations(
@@ -261,6 +262,7 @@ public final class ClientService {
                                         .with(PolicyVerbs.with(experiments.with(
                                                 answers.bootstrapping().minters()))))),
                 clients.denials(),
+                leases::keepAliveInBackground,
                 clock);
     }
 
@@ -323,7 +325,13 @@ public final class ClientService {
                 node.version());
     }
 
-    private NodeVerbs nodeVerbs(MemberClients others, Reads reads, Admission admission, ServiceStatuses services) {
+    private LeaseVerbs leaseVerbs(MemberClients others) {
+        LeaseRights rights = new LeaseRights(clients.access(), replica, answers.barrier(), clients.denials());
+        return new LeaseVerbs(replica, answers.leases(), others.leases(), answers.retry(), rights);
+    }
+
+    private NodeVerbs nodeVerbs(
+            MemberClients others, LeaseVerbs leases, Reads reads, Admission admission, ServiceStatuses services) {
         return new NodeVerbs(
                 replica,
                 answers.status(),
@@ -337,14 +345,7 @@ public final class ClientService {
                         clock),
                 clock,
                 handlers(
-                        new LeaseVerbs(
-                                        replica,
-                                        answers.leases(),
-                                        others.leases(),
-                                        answers.retry(),
-                                        new LeaseRights(
-                                                clients.access(), replica, answers.barrier(), clients.denials()))
-                                .handlers(),
+                        leases.handlers(),
                         new MemberVerbs(
                                         replica,
                                         answers.members(),

@@ -166,15 +166,19 @@ class LeaseIT {
         register(id);
         Await.every(50).alias(id + " is suspect").until(() -> status(id) != PeerStatus.PEER_STATUS_ALIVE);
         Await.every(50).alias(id + " has left").until(() -> status(id) == PeerStatus.PEER_STATUS_LEFT);
+        assertThat(history(id))
+                .containsExactly(
+                        PeerStatus.PEER_STATUS_ALIVE, PeerStatus.PEER_STATUS_SUSPECT, PeerStatus.PEER_STATUS_LEFT);
+    }
+
+    private static List<PeerStatus> history(String id) throws InterruptedException {
         List<PeerStatus> seen = new ArrayList<>();
         for (AuditEntry entry : journal()) {
             entry.getChangesList().stream()
                     .filter(change -> change.getName().equals(id))
                     .forEach(change -> seen.add(change.getAfter().getPeer().getStatus()));
         }
-        assertThat(seen)
-                .containsExactly(
-                        PeerStatus.PEER_STATUS_ALIVE, PeerStatus.PEER_STATUS_SUSPECT, PeerStatus.PEER_STATUS_LEFT);
+        return seen;
     }
 
     private static List<AuditEntry> journal() throws InterruptedException {
@@ -308,5 +312,20 @@ class LeaseIT {
                 catchThrowableOfType(StatusRuntimeException.class, () -> write(a.getFencingToken()));
         assertThat(Errors.of(refused).code()).isEqualTo(ErrorCode.STALE_FENCING_TOKEN);
         assertNothingKeptWasLost();
+    }
+
+    @Test
+    @Order(5)
+    void retriedRegistration_renewsTheLeaseOfItsFirstAttempt() throws Exception {
+        long lease = register("retrying");
+        Await.every(50).alias("the peer is suspect").until(() -> status("retrying") != PeerStatus.PEER_STATUS_ALIVE);
+
+        assertThat(register("retrying")).isEqualTo(lease);
+
+        Await.every(50)
+                .alias("the peer's status changes")
+                .until(() -> history("retrying").size() > 2);
+        assertThat(history("retrying"))
+                .startsWith(PeerStatus.PEER_STATUS_ALIVE, PeerStatus.PEER_STATUS_SUSPECT, PeerStatus.PEER_STATUS_ALIVE);
     }
 }

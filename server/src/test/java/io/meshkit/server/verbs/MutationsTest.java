@@ -5,11 +5,15 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.Duration;
+import com.google.protobuf.Message;
+import com.google.protobuf.util.Durations;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;
@@ -23,12 +27,22 @@ import io.meshkit.server.verbs.leader.LeaderLog;
 import io.meshkit.server.verbs.leader.LeaderProposals;
 import io.meshkit.server.verbs.leader.LeaderRetry;
 import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.v1.CampaignRequest;
+import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PeerMutationResponse;
+import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RegisterPeerRequest;
+import io.meshkit.v1.RegisterWorkerRequest;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.v1.TransactResponse;
+import io.meshkit.v1.TransactionOperation;
+import io.meshkit.v1.Worker;
+import io.meshkit.v1.WorkerMutationResponse;
 import io.omnirelay.transport.WireForm;
 import java.security.SecureRandom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,11 +58,13 @@ import org.junit.jupiter.api.Test;
 class MutationsTest {
     private static final Principal TESTER = TestAccess.principal("tester", Scope.SCOPE_OPERATE);
     private static final int QUEUE_RUNNING_MAX = 100;
+    private static final Duration TTL = Durations.fromSeconds(10);
 
     private final FakeReplica replica = new FakeReplica();
     private final FakeLeader leader = new FakeLeader();
     private final DiskGate disk = new DiskGate("node-1", () -> 1_000, new Counter());
     private final LeaderRetry retry = new LeaderRetry(replica, new LeaderEvents(replica), () -> 500);
+    private final List<Long> renewed = new ArrayList<>();
     private final AtomicInteger idsMade = new AtomicInteger();
     private final MutationQueue queue = new MutationQueue(QUEUE_RUNNING_MAX, () -> 0, new MetricRegistry());
     private final Mutations mutations = new Mutations(
@@ -61,16 +77,34 @@ class MutationsTest {
             new RegistryStateMachine(),
             new Minting(new SecureRandom(), Map.of()),
             TestAccess.denials(),
+            (ids, principal) -> renewed.addAll(ids),
             NodeClock.system());
-    private final Verb verb = Contract.verbs().stream()
-            .filter(candidate -> candidate.name().equals("RegisterPeer"))
-            .findFirst()
-            .orElseThrow();
+    private final Verb verb = verb("RegisterPeer");
     private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
 
     @AfterEach
     void stop() {
         callers.shutdownNow();
+    }
+
+    private static Verb verb(String name) {
+        return Contract.verbs().stream()
+                .filter(candidate -> candidate.name().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Message sendTwice(String rpc, Message request) {
+        mutations.handle(verb(rpc), request, TESTER, Deadline.inMs(5_000));
+        return WireForm.whole(mutations.handle(verb(rpc), request, TESTER, Deadline.inMs(5_000)));
+    }
+
+    private static MutationOptions requestId(String id) {
+        return MutationOptions.newBuilder().setRequestId(id).build();
+    }
+
+    private static RegisterPeerRequest withLease(RegisterPeerRequest request) {
+        return request.toBuilder().setLeaseTtl(TTL).build();
     }
 
     private PeerMutationResponse register(RegisterPeerRequest request) {
@@ -93,7 +127,7 @@ class MutationsTest {
 
     private static RegisterPeerRequest registration(String peer, String requestId) {
         return Peers.registration(peer).toBuilder()
-                .setOptions(MutationOptions.newBuilder().setRequestId(requestId))
+                .setOptions(requestId(requestId))
                 .build();
     }
 
@@ -133,6 +167,59 @@ class MutationsTest {
         assertThat(fromTheLog.getResult().getReplayed()).isTrue();
         assertThat(replica.index()).isEqualTo(index);
         assertThat(replica.readIndexCalls).hasValue(2);
+    }
+
+    @Test
+    void handle_retryOfAMutationThatGrantedALease_renewsIt() {
+        replica.apply(Commands.withRequestId(
+                Commands.ofSystem(
+                        RaiseFeatureLevelRequest.newBuilder()
+                                .setLevel(FeatureLevel.NEWEST)
+                                .build(),
+                        "meshkit:upkeep"),
+                "level"));
+
+        var peer = (PeerMutationResponse) sendTwice("RegisterPeer", withLease(registration("p1", "peer")));
+        var worker = (WorkerMutationResponse) sendTwice(
+                "RegisterWorker",
+                RegisterWorkerRequest.newBuilder()
+                        .setOptions(requestId("worker"))
+                        .setWorker(Worker.newBuilder().setNamespace("orders").setNodeId("p1"))
+                        .setLeaseTtl(TTL)
+                        .build());
+        var campaign = (CampaignResponse) sendTwice(
+                "Campaign",
+                CampaignRequest.newBuilder()
+                        .setOptions(requestId("campaign"))
+                        .setScope("x")
+                        .setCandidateId("p1")
+                        .setTtl(TTL)
+                        .build());
+
+        assertThat(renewed)
+                .containsExactly(
+                        peer.getPeer().getLease().getId(),
+                        worker.getWorker().getLease().getId(),
+                        campaign.getLeaseId());
+    }
+
+    @Test
+    void handle_retry_renewsNoLeaseThatAnotherMutationGranted() {
+        register(withLease(Peers.registration("p1")));
+
+        var unchanged = (PeerMutationResponse) sendTwice("RegisterPeer", registration("p1", "without-lease"));
+        var both = (TransactResponse) sendTwice(
+                "Transact",
+                TransactRequest.newBuilder()
+                        .setOptions(requestId("both"))
+                        .addOperations(TransactionOperation.newBuilder().setRegisterPeer(Peers.registration("p1")))
+                        .addOperations(
+                                TransactionOperation.newBuilder().setRegisterPeer(withLease(Peers.registration("p2"))))
+                        .build());
+
+        assertThat(unchanged.getPeer().hasLease()).isTrue();
+        assertThat(renewed)
+                .containsExactly(both.getRecords(1).getPeer().getLease().getId());
     }
 
     @Test
