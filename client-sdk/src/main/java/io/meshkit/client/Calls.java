@@ -251,6 +251,11 @@ final class Calls implements CallContext {
     }
 
     @Override
+    public boolean isClosed() {
+        return closed;
+    }
+
+    @Override
     public void ended(CallReport report) {
         listeners.forEach(listener -> Callbacks.invoke("a call listener", () -> listener.accept(report)));
     }

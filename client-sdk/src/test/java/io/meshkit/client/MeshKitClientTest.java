@@ -1,6 +1,7 @@
 package io.meshkit.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.google.protobuf.Message;
@@ -9,6 +10,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.CordonPeerRequest;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.GetPeerResponse;
@@ -374,6 +376,12 @@ class MeshKitClientTest {
         client.close();
 
         Await.until(() -> calls.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+        assertThatThrownBy(calls.get(999)::join)
+                .cause()
+                .hasMessageContaining("the client was closed")
+                .isInstanceOfSatisfying(
+                        RegistryException.class,
+                        e -> assertThat(e.detail().getApplied()).isEqualTo(ErrorDetail.Applied.APPLIED_NO));
     }
 
     @Test

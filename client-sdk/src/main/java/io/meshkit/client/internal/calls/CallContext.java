@@ -37,6 +37,8 @@ public interface CallContext {
     /** As {@link #later}, but runs {@code ifClosed} instead if the client is closed before the pause ends. */
     void afterPause(Runnable task, Runnable ifClosed, long delayNanos);
 
+    boolean isClosed();
+
     /** Notifies the call listeners. */
     void ended(CallReport report);
 

@@ -117,7 +117,9 @@ public final class CallTask<Q extends Message, R extends Message>
             return result;
         }
         turn.started.thenAccept(started -> {
-            if (started && deadlineNanos - context.nanoTime() > 0) {
+            if (context.isClosed()) {
+                giveUp(Failures.closedBeforeStart(), null);
+            } else if (started && deadlineNanos - context.nanoTime() > 0) {
                 attempt();
             } else {
                 giveUp(Failures.notStarted(), null);

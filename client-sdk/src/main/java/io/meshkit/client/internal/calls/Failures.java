@@ -119,6 +119,15 @@ public final class Failures {
         return new Failure(detail, false, false);
     }
 
+    static Failure closedBeforeStart() {
+        ErrorDetail detail = RegistryException.detail(
+                        ErrorCode.NO_QUORUM,
+                        "the mutation was not sent, because the client was closed",
+                        "Wait for pending calls before you close the client.")
+                .build();
+        return new Failure(detail, false, false);
+    }
+
     /** The request may have been sent, and there is no answer. */
     static Failure unanswered(NodeChannel node) {
         return of(Status.DEADLINE_EXCEEDED.withDescription("no answer in time"), null, node);

@@ -105,6 +105,11 @@ final class FakeCalls implements CallContext {
     }
 
     @Override
+    public boolean isClosed() {
+        return false;
+    }
+
+    @Override
     public void ended(CallReport report) {}
 
     @Override
