@@ -62,7 +62,8 @@ final class ExpiryGuard {
         boolean any = !together.isEmpty();
         together.addAll(recent.keySet());
         // Peers that expired within the window count towards the total, too.
-        long max = expiriesMax(Math.max(peers, together.size()));
+        int total = Math.max(peers, together.size());
+        long max = expiriesMax(total);
         boolean tooMany = together.size() > max;
         if (tooMany) {
             tooManyNanos = nowNanos;
@@ -77,7 +78,7 @@ final class ExpiryGuard {
                     "mass-expiry guard: {} of {} peers would expire at once, more than {}; none does until they are"
                             + " kept alive again or an operator releases the guard",
                     together.size(),
-                    peers,
+                    total,
                     max);
         } else if (!holds && engagedAtMs > 0) {
             engagedAtMs = 0;
