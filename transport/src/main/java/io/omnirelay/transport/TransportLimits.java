@@ -14,6 +14,7 @@ public final class TransportLimits {
     private final int streamsPerConnectionMax;
     private final int connectionsMax;
     private final int socketsMax;
+    private final int handshakesPerAddressMax;
     private final int requestsInFlightMax;
     private final int sessionCallsMax;
     private final int sessionFrameCallsMax;
@@ -37,6 +38,7 @@ public final class TransportLimits {
         this.streamsPerConnectionMax = builder.streamsPerConnectionMax;
         this.connectionsMax = builder.connectionsMax;
         this.socketsMax = builder.socketsMax;
+        this.handshakesPerAddressMax = builder.handshakesPerAddressMax;
         this.requestsInFlightMax = builder.requestsInFlightMax;
         this.sessionCallsMax = builder.sessionCallsMax;
         this.sessionFrameCallsMax = builder.sessionFrameCallsMax;
@@ -96,6 +98,11 @@ public final class TransportLimits {
     /** TCP connections of all listeners together, each of which takes a file descriptor. Over it: closed on arrival. */
     public int socketsMax() {
         return socketsMax;
+    }
+
+    /** TLS handshakes that one IP address has in flight on each TCP port. Further ones wait for their turn. */
+    public int handshakesPerAddressMax() {
+        return handshakesPerAddressMax;
     }
 
     /** REST requests being answered at once, and calls on sessions. Over it: 429 OVERLOADED. */
@@ -180,6 +187,7 @@ public final class TransportLimits {
         private int streamsPerConnectionMax = 256;
         private int connectionsMax = 10_000;
         private int socketsMax = Integer.MAX_VALUE;
+        private int handshakesPerAddressMax = Integer.MAX_VALUE;
         private int requestsInFlightMax = 8_192;
         private int sessionCallsMax = 1_024;
         private int sessionFrameCallsMax = 256;
@@ -243,6 +251,13 @@ public final class TransportLimits {
         public Builder socketsMax(int value) {
             range("socketsMax", value, 1, Integer.MAX_VALUE);
             this.socketsMax = value;
+            return this;
+        }
+
+        /** No limit by default; at least 1. See {@link TransportLimits#handshakesPerAddressMax()}. */
+        public Builder handshakesPerAddressMax(int value) {
+            range("handshakesPerAddressMax", value, 1, Integer.MAX_VALUE);
+            this.handshakesPerAddressMax = value;
             return this;
         }
 

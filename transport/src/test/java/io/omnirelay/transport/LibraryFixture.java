@@ -64,6 +64,8 @@ public final class LibraryFixture implements AutoCloseable {
 
     /** Calls of kind "wait" that have reached the service. */
     public final AtomicInteger waiting = new AtomicInteger();
+    /** Calls that have reached the authentication. */
+    final AtomicInteger authenticated = new AtomicInteger();
 
     public final OmniRelayServer server;
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
@@ -161,10 +163,11 @@ public final class LibraryFixture implements AutoCloseable {
     }
 
     /** Stands for a server's authentication: the same on every transport. */
-    private static final class Identify implements ServerInterceptor {
+    private final class Identify implements ServerInterceptor {
         @Override
         public <Q, R> ServerCall.Listener<Q> interceptCall(
                 ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+            authenticated.incrementAndGet();
             if ("Bearer wrong".equals(headers.get(AUTHORIZATION))) {
                 call.close(Status.UNAUTHENTICATED.withDescription("The token does not hold"), new Metadata());
                 return new ServerCall.Listener<>() {};

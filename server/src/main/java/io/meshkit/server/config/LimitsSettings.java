@@ -59,6 +59,15 @@ final class LimitsSettings {
                             "Connections per listener; more are closed on arrival.")
                     .hazard("each connection takes a file descriptor, so raise the process's limit too"),
             number(
+                            "limits.handshakes-per-address-max",
+                            "handshakes",
+                            0,
+                            0,
+                            MIB,
+                            "TLS handshakes that one IP address has in flight on each TCP port. Others wait for their turn."
+                                    + " Raise it if many clients connect through one proxy or NAT gateway.")
+                    .zero("eight for each CPU core"),
+            number(
                             "limits.peers-max",
                             "peers",
                             0,
@@ -151,7 +160,8 @@ final class LimitsSettings {
                 (int) values.number("limits.session-calls-max"),
                 (int) values.number("limits.session-frame-calls-max"),
                 values.number("limits.idle-timeout-ms"),
-                values.number("limits.peers-max"));
+                values.number("limits.peers-max"),
+                (int) values.number("limits.handshakes-per-address-max"));
     }
 
     static Http3Options http3(Effective values, List<String> problems) {

@@ -112,7 +112,8 @@ public record ServerConfig(
             int sessionCallsMax,
             int sessionFrameCallsMax,
             long idleTimeoutMs,
-            long peersMax) {}
+            long peersMax,
+            int handshakesPerAddressMax) {}
 
     /**
      * The host's part of the transport policy.

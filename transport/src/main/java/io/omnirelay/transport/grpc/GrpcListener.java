@@ -103,7 +103,7 @@ public final class GrpcListener {
         Set<Channel> open = ConcurrentHashMap.newKeySet();
         CallScheduler scheduler = CallScheduler.of(executor);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
-                .protocolNegotiator(new TlsNegotiator(tls, limits.handshakeTimeout(), scheduler::forHandshake))
+                .protocolNegotiator(new TlsNegotiator(tls, limits, scheduler::forHandshake))
                 // Only the lookup of the method, and the cancellation of a call's context, run on the I/O thread.
                 .directExecutor()
                 .callExecutor(new ServerCallExecutorSupplier() {
@@ -136,6 +136,7 @@ public final class GrpcListener {
                 .addTransportFilter(marks)
                 .addStreamTracerFactory(new CallCounter(methods, events))
                 .intercept(marks)
+                .intercept(new CancelledCalls())
                 .addServices(services.stream().toList())
                 .addService(health)
                 .addServices(Reflection.services(reflectionGuard));

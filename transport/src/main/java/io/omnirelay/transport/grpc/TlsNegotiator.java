@@ -17,6 +17,8 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
+import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.HandshakeQueue;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -32,11 +34,13 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
     private final SslContext tls;
     private final Duration timeout;
     private final Supplier<Executor> executors;
+    private final HandshakeQueue queue;
 
     /** @param executors one for each handshake, which checks certificates and signs instead of the I/O thread */
-    TlsNegotiator(SslContext tls, Duration timeout, Supplier<Executor> executors) {
+    TlsNegotiator(SslContext tls, TransportLimits limits, Supplier<Executor> executors) {
         this.tls = tls;
-        this.timeout = timeout;
+        this.timeout = limits.handshakeTimeout();
+        this.queue = new HandshakeQueue(limits.handshakesPerAddressMax());
         this.executors = executors;
     }
 
@@ -64,7 +68,9 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
         public void handlerAdded(ChannelHandlerContext ctx) {
             SslHandler ssl = new SslHandler(tls.newEngine(ctx.alloc()), executors.get());
             ssl.setHandshakeTimeoutMillis(timeout.toMillis());
-            ctx.pipeline().addBefore(ctx.name(), null, ssl);
+            ctx.pipeline()
+                    .addBefore(ctx.name(), null, queue.newHandler(ssl.handshakeFuture()))
+                    .addBefore(ctx.name(), null, ssl);
         }
 
         @Override

@@ -10,6 +10,7 @@ import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.internal.Established;
+import io.omnirelay.transport.internal.HandshakeQueue;
 import io.omnirelay.transport.tls.ReloadableSslContext;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -51,6 +52,7 @@ public final class HttpsListener {
             AltSvc altSvc)
             throws BindFailedException {
         Set<Channel> connections = ConcurrentHashMap.newKeySet();
+        HandshakeQueue handshakes = new HandshakeQueue(limits.handshakesPerAddressMax());
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
                 .channel(loops.channelType())
@@ -69,6 +71,7 @@ public final class HttpsListener {
                         channel.pipeline()
                                 .addLast(
                                         new PlainHttp(PLAIN_HTTP),
+                                        handshakes.newHandler(ssl.handshakeFuture()),
                                         ssl,
                                         new ProtocolSelector(limits, events, streams, altSvc));
                     }

@@ -1,0 +1,151 @@
+package io.omnirelay.transport.internal;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Limits the TLS handshakes that one address has in flight on a TCP port. Further ones wait, and cost no CPU time.
+ *
+ * <p>A host that opens thousands of connections at once would otherwise delay the handshakes of all other hosts. It
+ * would also receive thousands of certificates at once, and while it checks them, it would not serve the connections
+ * that it already has. Thread: any number.
+ */
+public final class HandshakeQueue {
+
+    /** A handshake that takes longer continues, but no longer counts as in flight. */
+    static final Duration STALLED_AFTER = Duration.ofSeconds(2);
+
+    /** Before the server answers, a client sends only its ClientHello, which has a few KiB. */
+    static final int WAITING_BYTES_MAX = 64 << 10;
+
+    /**
+     * For this many stalled handshakes, one more may start. Behind a proxy, all clients have one address, so the number
+     * must grow until the healthy ones get through. It grows slowly, because the host may only be busy.
+     */
+    static final int STALLS_PER_EXTRA = 4;
+
+    private final int inFlightMax;
+    private final Map<InetAddress, Host> hosts = new HashMap<>();
+
+    public HandshakeQueue(int inFlightMax) {
+        this.inFlightMax = inFlightMax;
+    }
+
+    private final class Host {
+        final Set<Turn> inFlight = new HashSet<>();
+        final Set<Turn> waiting = new LinkedHashSet<>();
+        int stalls;
+
+        void start(int count) {
+            for (int i = 0; i < count && !waiting.isEmpty(); i++) {
+                Turn next = waiting.iterator().next();
+                waiting.remove(next);
+                inFlight.add(next);
+                next.gate.executor().execute(next::start);
+            }
+        }
+
+        int replacementsForStall() {
+            return ++stalls % STALLS_PER_EXTRA == 0 ? 2 : 1;
+        }
+
+        int room() {
+            return inFlightMax - inFlight.size();
+        }
+    }
+
+    /**
+     * A handler for one connection, which goes directly before its {@link SslHandler}. The connection joins the queue
+     * with its first bytes, so a probe that only connects takes no place.
+     *
+     * @param handshake completes when the handshake has succeeded or failed
+     */
+    public ChannelHandler newHandler(Future<?> handshake) {
+        return new Gate(handshake);
+    }
+
+    synchronized int addresses() {
+        return hosts.size();
+    }
+
+    /** @return whether the handshake may start immediately */
+    private synchronized boolean join(Turn turn) {
+        Host host = hosts.computeIfAbsent(turn.address, address -> new Host());
+        boolean starts = host.room() > 0;
+        (starts ? host.inFlight : host.waiting).add(turn);
+        return starts;
+    }
+
+    private synchronized void leave(Turn turn, boolean stalled) {
+        Host host = hosts.get(turn.address);
+        if (host == null) {
+            return;
+        }
+        host.waiting.remove(turn);
+        if (host.inFlight.remove(turn)) {
+            host.start(stalled ? host.replacementsForStall() : host.room());
+        }
+        if (host.inFlight.isEmpty()) {
+            hosts.remove(turn.address);
+        }
+    }
+
+    private final class Turn {
+        private final ChannelHandlerContext gate;
+        private final Future<?> handshake;
+        private final InetAddress address;
+
+        Turn(ChannelHandlerContext gate, Future<?> handshake) {
+            this.gate = gate;
+            this.handshake = handshake;
+            this.address = ((InetSocketAddress) gate.channel().remoteAddress()).getAddress();
+        }
+
+        void start() {
+            if (!handshake.isDone()) {
+                Future<?> timer = gate.executor()
+                        .schedule(() -> leave(this, true), STALLED_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+                handshake.addListener(done -> timer.cancel(false));
+                gate.pipeline().remove(gate.handler());
+            }
+        }
+    }
+
+    /** Holds the received bytes back, and passes them on when it is removed. */
+    private final class Gate extends ByteToMessageDecoder {
+        private final Future<?> handshake;
+        private boolean joined;
+
+        Gate(Future<?> handshake) {
+            this.handshake = handshake;
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext ctx, ByteBuf received, List<Object> out) {
+            if (received.readableBytes() > WAITING_BYTES_MAX) {
+                ctx.close();
+            } else if (!joined) {
+                joined = true;
+                Turn turn = new Turn(ctx, handshake);
+                if (join(turn)) {
+                    turn.start();
+                }
+                handshake.addListener(done -> leave(turn, false));
+            }
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.omnirelay.transport.internal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelPromise;
+import io.netty.channel.embedded.EmbeddedChannel;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.nio.channels.ClosedChannelException;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+class HandshakeQueueTest {
+    private static final int IN_FLIGHT_MAX = 8;
+    private static final String HOST = "192.0.2.1";
+    private static final int HELLO_BYTES = 300;
+
+    private final HandshakeQueue queue = new HandshakeQueue(IN_FLIGHT_MAX);
+
+    private final class Connection extends EmbeddedChannel {
+        private final String host;
+        final ChannelPromise handshake = newPromise();
+
+        Connection(String host) {
+            this.host = host;
+            freezeTime();
+            pipeline().addLast(queue.newHandler(handshake));
+            closeFuture().addListener(closed -> handshake.tryFailure(new ClosedChannelException()));
+        }
+
+        @Override
+        protected SocketAddress remoteAddress0() {
+            return new InetSocketAddress(host, 50_000);
+        }
+
+        Connection receive(int bytes) {
+            writeInbound(Unpooled.wrappedBuffer(new byte[bytes]));
+            return this;
+        }
+
+        boolean hasStarted() {
+            runPendingTasks();
+            return !inboundMessages().isEmpty();
+        }
+
+        void stall() {
+            advanceTimeBy(HandshakeQueue.STALLED_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+            runPendingTasks();
+        }
+    }
+
+    private List<Connection> connect(int count) {
+        return Stream.generate(() -> new Connection(HOST).receive(HELLO_BYTES))
+                .limit(count)
+                .toList();
+    }
+
+    @Test
+    void beyondTheLimit_handshakesWaitInOrder_butNotThoseOfAnotherAddress() {
+        List<Connection> first = connect(IN_FLIGHT_MAX);
+        List<Connection> later = connect(3);
+        assertThat(first).allMatch(Connection::hasStarted);
+        assertThat(later).noneMatch(Connection::hasStarted);
+        assertThat(new Connection("192.0.2.2").receive(HELLO_BYTES).hasStarted())
+                .isTrue();
+
+        first.get(0).handshake.trySuccess();
+        first.get(1).finishAndReleaseAll();
+        assertThat(later).map(Connection::hasStarted).containsExactly(true, true, false);
+    }
+
+    @Test
+    void helloInSeveralPackets_isPassedOnWhole() {
+        List<Connection> first = connect(IN_FLIGHT_MAX);
+        Connection waiting = new Connection(HOST).receive(1_400).receive(500);
+        first.get(0).handshake.trySuccess();
+        assertThat(waiting.hasStarted()).isTrue();
+        ByteBuf hello = waiting.readInbound();
+        assertThat(hello.readableBytes()).isEqualTo(1_900);
+        hello.release();
+    }
+
+    @Test
+    void silentAndClosedConnections_takeNoPlace() {
+        Connection silent = new Connection(HOST);
+        List<Connection> first = connect(IN_FLIGHT_MAX);
+        connect(IN_FLIGHT_MAX).forEach(Connection::finishAndReleaseAll);
+        silent.receive(HELLO_BYTES);
+        assertThat(first).allMatch(Connection::hasStarted);
+
+        first.get(0).handshake.trySuccess();
+        assertThat(silent.hasStarted()).isTrue();
+    }
+
+    @Test
+    void stalledHandshakes_stayOpen_andMakeRoomForAFewMore() {
+        List<Connection> stalled = connect(IN_FLIGHT_MAX);
+        List<Connection> next = connect(IN_FLIGHT_MAX + IN_FLIGHT_MAX / HandshakeQueue.STALLS_PER_EXTRA);
+        List<Connection> last = connect(IN_FLIGHT_MAX + 1);
+
+        stalled.forEach(Connection::stall);
+        assertThat(stalled).allMatch(Connection::isOpen);
+        stalled.forEach(each -> each.handshake.trySuccess());
+        assertThat(next).allMatch(Connection::hasStarted);
+        assertThat(last).noneMatch(Connection::hasStarted);
+
+        next.forEach(each -> each.handshake.trySuccess());
+        assertThat(last).filteredOn(Connection::hasStarted).hasSize(IN_FLIGHT_MAX);
+    }
+
+    @Test
+    void waitingConnection_thatSendsTooMuch_isClosed() {
+        connect(IN_FLIGHT_MAX);
+        Connection waiting = new Connection(HOST).receive(HandshakeQueue.WAITING_BYTES_MAX);
+        assertThat(waiting.isOpen()).isTrue();
+        assertThat(waiting.receive(1).isOpen()).isFalse();
+    }
+
+    @Test
+    void addressWithoutHandshakes_isForgotten() {
+        List<Connection> all = connect(2 * IN_FLIGHT_MAX);
+        assertThat(queue.addresses()).isOne();
+        all.forEach(Connection::finishAndReleaseAll);
+        assertThat(queue.addresses()).isZero();
+    }
+}
