@@ -6,7 +6,6 @@ import io.meshkit.api.RegistryException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -22,16 +21,14 @@ public final class ListQueue {
     private static final long RETRY_MIN_MS = 100;
     private static final long RETRY_MAX_MS = 2_000;
 
-    /** A longer list says more about a pause of the process than about the next lists. */
-    private static final long SAMPLE_MAX_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final Supplier<ListLimits> limits;
     private final LongSupplier nanoTime;
     private final Refusals refusals;
     private final FairQueue<Turn> waiting = new FairQueue<>();
     private final Map<String, Long> bytesByIdentity = new HashMap<>();
+    private final WaitEstimate estimate = new WaitEstimate();
     private int running;
-    private long meanNanos;
+
     private long bytes;
 
     public ListQueue(Supplier<ListLimits> limits, LongSupplier nanoTime, MetricRegistry metrics) {
@@ -67,7 +64,8 @@ public final class ListQueue {
             long waitMaxMs = remainingMs / 2;
             synchronized (ListQueue.this) {
                 release();
-                long expectedMs = expectedWaitMs();
+                long expectedMs =
+                        estimate.waitMs(waiting.ahead(identity), limits.get().runningMax());
                 if (expectedMs > waitMaxMs) {
                     return CompletableFuture.failedFuture(busy(expectedMs));
                 }
@@ -78,11 +76,6 @@ public final class ListQueue {
             return Refusals.unlessWithin(granted, waitMaxMs, () -> busy(waitMaxMs));
         }
 
-        private long expectedWaitMs() {
-            return TimeUnit.NANOSECONDS.toMillis(
-                    waiting.ahead(identity) * meanNanos / limits.get().runningMax());
-        }
-
         @Override
         public void release() {
             synchronized (ListQueue.this) {
@@ -90,7 +83,7 @@ public final class ListQueue {
                 if (runs) {
                     runs = false;
                     running--;
-                    meanNanos += (Math.min(nanoTime.getAsLong() - sinceNanos, SAMPLE_MAX_NANOS) - meanNanos) / 8;
+                    estimate.add(nanoTime.getAsLong() - sinceNanos);
                     startNext();
                 }
             }

@@ -2,6 +2,7 @@ package io.meshkit.server.admission;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.meshkit.api.RegistryException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Starts only as many mutations as the quorum answers quickly. The others wait, identities take turns, and a mutation
- * that has waited too long is refused before any work is done for it. Without this queue, an overloaded quorum applies
+ * that would wait too long is refused before any work is done for it. Without this queue, an overloaded quorum applies
  * every mutation just after its caller has given up. Thread: any number.
  */
 public final class MutationQueue {
@@ -29,6 +30,7 @@ public final class MutationQueue {
     private final LongSupplier nanoTime;
     private final Refusals refusals;
     private final FairQueue<Turn> waiting = new FairQueue<>();
+    private final WaitEstimate estimate = new WaitEstimate();
     /** The oldest comes first. */
     private final SequencedSet<Turn> running = new LinkedHashSet<>();
 
@@ -46,7 +48,7 @@ public final class MutationQueue {
 
     /** The turn must be closed when the mutation has ended, or when its caller has gone. */
     public synchronized Turn join(String identity) {
-        Turn turn = new Turn(identity);
+        Turn turn = new Turn(identity, estimate.waitMs(waiting.ahead(identity), Math.max(RUNNING_MIN, running.size())));
         waiting.add(identity, turn);
         startNext();
         return turn;
@@ -71,23 +73,32 @@ public final class MutationQueue {
     /** One mutation's place in the queue. */
     public final class Turn implements AutoCloseable {
         private final String identity;
+        private final long expectedWaitMs;
         private final CompletableFuture<Void> started = new CompletableFuture<>();
         private long sinceNanos;
 
-        private Turn(String identity) {
+        private Turn(String identity, long expectedWaitMs) {
             this.identity = identity;
+            this.expectedWaitMs = expectedWaitMs;
         }
 
         public boolean isWaiting() {
             return !started.isDone();
         }
 
-        /** Completes when the mutation may start, or fails with OVERLOADED after at most half of the remaining time. */
+        /**
+         * Completes when the mutation may start, or fails with OVERLOADED after at most half of the remaining time. It
+         * fails immediately if the queue is expected to take longer than that.
+         */
         public CompletableFuture<Void> started(long remainingMs) {
-            return Refusals.unlessWithin(
-                    started,
-                    Math.min(remainingMs / 2, WAIT_MAX_MS),
-                    () -> refusals.jittered("mutations", "too many mutations are waiting on this node", RETRY_MS));
+            long waitMaxMs = Math.min(remainingMs / 2, WAIT_MAX_MS);
+            return isWaiting() && expectedWaitMs > waitMaxMs
+                    ? CompletableFuture.failedFuture(refusal(Math.clamp(expectedWaitMs, RETRY_MS, WAIT_MAX_MS)))
+                    : Refusals.unlessWithin(started, waitMaxMs, () -> refusal(RETRY_MS));
+        }
+
+        private RegistryException refusal(long retryMs) {
+            return refusals.jittered("mutations", "too many mutations are waiting on this node", retryMs);
         }
 
         @Override
@@ -96,7 +107,9 @@ public final class MutationQueue {
                 // A caller that has gone is not counted as refused when its time runs out.
                 started.complete(null);
                 waiting.remove(identity, this);
-                running.remove(this);
+                if (running.remove(this)) {
+                    estimate.add(nanoTime.getAsLong() - sinceNanos);
+                }
                 startNext();
             }
         }

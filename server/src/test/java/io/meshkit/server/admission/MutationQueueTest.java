@@ -81,6 +81,25 @@ class MutationQueueTest {
     }
 
     @Test
+    void mutationThatWouldWaitTooLong_isRefusedImmediately_butNotThatOfAnotherIdentity() {
+        List<Turn> slow = join("fleet", RUNNING_MAX);
+        nowNanos += TimeUnit.SECONDS.toNanos(1);
+        slow.forEach(Turn::close);
+        List<Turn> fleet = join("fleet", 5 * RUNNING_MAX);
+
+        assertThatThrownBy(() -> started(fleet.getLast()).getNow(null))
+                .cause()
+                .isInstanceOfSatisfying(RegistryException.class, refusal -> {
+                    assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
+                    assertThat(refusal.detail().getRetryDelay().getSeconds()).isBetween(2L, 5L);
+                });
+
+        CompletableFuture<Void> operator = started(queue.join("operator"));
+        fleet.subList(0, 2).forEach(Turn::close);
+        assertThat(operator).isCompleted();
+    }
+
+    @Test
     void callerThatHasGone_leavesTheQueue() {
         List<Turn> running = join("a", RUNNING_MAX);
         Turn gone = queue.join("a");
