@@ -18,6 +18,7 @@ import io.meshkit.client.internal.calls.PermitQueue.Waiter;
 import io.meshkit.options.VerbKind;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.ErrorDetail.Applied;
+import io.meshkit.v1.ReadLevel;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Map;
@@ -101,16 +102,14 @@ public final class CallTask<Q extends Message, R extends Message>
         return result;
     }
 
-    /** As {@link #start}, but an ordinary mutation first waits for room in the {@link MutationWindow}. */
+    /** As {@link #start}, but a list or an ordinary mutation first waits for room in its {@link CallWindow}. */
     public CompletableFuture<Reply<R>> startInTurn() {
-        // Calls that are bound to a node which is down must not fill the window of all others.
-        if (traits.kind() != VerbKind.VERB_KIND_MUTATION
-                || traits.hedging() == Hedging.IF_LATE
-                || settings.node() != null) {
+        CallWindow window = window();
+        if (window == null) {
             return start();
         }
         observeEnd();
-        MutationWindow.Turn turn = regionRoute.router().mutations().join(startNanos, deadlineNanos);
+        CallWindow.Turn turn = window.join(startNanos, deadlineNanos);
         result.whenComplete((reply, failure) -> turn.end(context.nanoTime()));
         if (turn.started.isDone()) {
             attempt();
@@ -122,13 +121,25 @@ public final class CallTask<Q extends Message, R extends Message>
             } else if (started && deadlineNanos - context.nanoTime() > 0) {
                 attempt();
             } else {
-                giveUp(Failures.notStarted(), null);
+                giveUp(Failures.notStarted(window.size), null);
             }
         });
         if (!context.later(turn::expire, deadlineNanos - context.nanoTime())) {
             turn.expire();
         }
         return result;
+    }
+
+    private @Nullable CallWindow window() {
+        // Calls that are bound to a node which is down must not fill the window of all others.
+        if (traits.hedging() == Hedging.IF_LATE || settings.node() != null) {
+            return null;
+        }
+        if (traits.kind() == VerbKind.VERB_KIND_MUTATION) {
+            return regionRoute.router().mutations();
+        }
+        ReadLevel level = method.getFullMethodName().contains("/List") ? traits.level(request) : null;
+        return level == null ? null : regionRoute.router().lists(level);
     }
 
     private void observeEnd() {

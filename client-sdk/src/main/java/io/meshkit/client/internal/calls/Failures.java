@@ -107,13 +107,12 @@ public final class Failures {
         return new Failure(detail, false, false);
     }
 
-    /** The mutation has waited in the client until its deadline. */
-    static Failure notStarted() {
+    /** The call has waited in the client until its deadline. */
+    static Failure notStarted(int inFlight) {
         ErrorDetail detail = RegistryException.detail(
                         ErrorCode.DEADLINE_EXCEEDED,
-                        "the mutation was not sent, because this client had " + MutationWindow.SIZE
-                                + " others in flight",
-                        "Make fewer mutations at a time, allow more time, or look at the quorum's status.")
+                        "the call was not sent, because this client had " + inFlight + " others of its kind in flight",
+                        "Make fewer calls at a time, allow more time, or look at the quorum's status.")
                 .setApplied(ErrorDetail.Applied.APPLIED_NO)
                 .build();
         return new Failure(detail, false, false);
@@ -122,7 +121,7 @@ public final class Failures {
     static Failure closedBeforeStart() {
         ErrorDetail detail = RegistryException.detail(
                         ErrorCode.NO_QUORUM,
-                        "the mutation was not sent, because the client was closed",
+                        "the call was not sent, because the client was closed",
                         "Wait for pending calls before you close the client.")
                 .build();
         return new Failure(detail, false, false);

@@ -117,14 +117,17 @@ public record MethodTraits(
 
     /** Whether the leader answers it with a hop less: mutations and linearizable reads. */
     public boolean prefersLeader(Message request) {
-        if (kind == VerbKind.VERB_KIND_MUTATION) {
-            return true;
-        }
+        return kind == VerbKind.VERB_KIND_MUTATION || level(request) == ReadLevel.READ_LEVEL_LINEARIZABLE;
+    }
+
+    /** The consistency level of the request, or null if the RPC has none. */
+    @Nullable
+    ReadLevel level(Message request) {
         if (read == null) {
-            return false;
+            return null;
         }
         ReadLevel level = ((ReadOptions) request.getField(read)).getLevel();
-        return level == ReadLevel.READ_LEVEL_UNSPECIFIED || level == ReadLevel.READ_LEVEL_LINEARIZABLE;
+        return level == ReadLevel.READ_LEVEL_UNSPECIFIED ? ReadLevel.READ_LEVEL_LINEARIZABLE : level;
     }
 
     /**

@@ -1,11 +1,14 @@
 package io.meshkit.client.internal.calls;
 
 import io.meshkit.client.internal.calls.NodeHealth.Status;
+import io.meshkit.v1.ReadLevel;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +21,8 @@ public final class NodeRouter {
     private final String region;
     private volatile List<NodeChannel> nodes;
     private final AtomicInteger next;
-    private final MutationWindow mutations = new MutationWindow();
+    private final CallWindow mutations = new CallWindow(CallWindow.MUTATIONS_MAX);
+    private final Map<ReadLevel, CallWindow> lists = new ConcurrentHashMap<>();
     private volatile @Nullable NodeChannel leader;
 
     /** Of the client's own endpoints. */
@@ -37,8 +41,13 @@ public final class NodeRouter {
         return region;
     }
 
-    MutationWindow mutations() {
+    CallWindow mutations() {
         return mutations;
+    }
+
+    /** Each level has its own window, so that local lists do not wait behind those that need a leader. */
+    CallWindow lists(ReadLevel level) {
+        return lists.computeIfAbsent(level, first -> new CallWindow(CallWindow.LISTS_MAX));
     }
 
     /** The region has other nodes now. */

@@ -1,6 +1,10 @@
 package io.meshkit.client.internal.calls;
 
-import static io.meshkit.client.internal.calls.MutationWindow.SIZE;
+import static io.meshkit.client.internal.calls.CallWindow.LISTS_MAX;
+import io.meshkit.v1.ListPeersRequest;
+import io.meshkit.v1.ReadLevel;
+import io.meshkit.v1.ReadOptions;
+import static io.meshkit.client.internal.calls.CallWindow.MUTATIONS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,7 +27,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class MutationWindowTest {
+class CallWindowTest {
     private final FakeCalls calls = new FakeCalls("a");
 
     @BeforeEach
@@ -45,42 +49,59 @@ class MutationWindowTest {
                 .toList();
     }
 
-    private static boolean succeeded(CompletableFuture<?> call) {
+    private List<CompletableFuture<?>> lists(int count, ReadLevel level) {
+ListPeersRequest request = ListPeersRequest.newBuilder().setRead(ReadOptions.newBuilder().setLevel(level)).build();
+return Stream.<CompletableFuture<?>>generate(() -> call(PeerServiceGrpc.getListPeersMethod(), request, 30_000)).limit(count).toList(); }
+
+private static boolean succeeded(CompletableFuture<?> call) {
         return call.isDone() && !call.isCompletedExceptionally();
     }
 
     @Test
     void burst_isSentInOrder_andEachMutationOnce() {
-        List<CompletableFuture<?>> burst = mutations(8 * SIZE, 30_000);
-        assertThat(calls.attempts()).isEqualTo(SIZE);
+        List<CompletableFuture<?>> burst = mutations(8 * MUTATIONS_MAX, 30_000);
+        assertThat(calls.attempts()).isEqualTo(MUTATIONS_MAX);
 
         calls.time.pass(Duration.ofMillis(2_500));
-        assertThat(burst.subList(0, 2 * SIZE)).allMatch(MutationWindowTest::succeeded);
+        assertThat(burst.subList(0, 2 * MUTATIONS_MAX)).allMatch(CallWindowTest::succeeded);
 
         calls.time.pass(Duration.ofSeconds(6));
-        assertThat(burst).allMatch(MutationWindowTest::succeeded);
+        assertThat(burst).allMatch(CallWindowTest::succeeded);
         assertThat(calls.attempts()).isEqualTo(burst.size());
     }
 
     @Test
     void keepAlivesAndReads_doNotWait() {
-        mutations(2 * SIZE, 30_000);
+        mutations(2 * MUTATIONS_MAX, 30_000);
         call(LeaseServiceGrpc.getKeepAliveMethod(), KeepAliveRequest.getDefaultInstance(), 30_000);
         call(PeerServiceGrpc.getGetPeerMethod(), GetPeerRequest.getDefaultInstance(), 30_000);
 
-        assertThat(calls.attempts()).isEqualTo(SIZE + 2);
+        assertThat(calls.attempts()).isEqualTo(MUTATIONS_MAX + 2);
     }
 
-    @Test
+    @Test void lists_waitOnlyForListsOfTheirLevel() {
+List<CompletableFuture<?>> burst = lists(3 * LISTS_MAX, ReadLevel.READ_LEVEL_LINEARIZABLE);
+lists(1, ReadLevel.READ_LEVEL_UNSPECIFIED);
+assertThat(calls.attempts()).isEqualTo(LISTS_MAX);
+
+lists(1, ReadLevel.READ_LEVEL_LOCAL);
+mutations(1, 30_000);
+call(PeerServiceGrpc.getGetPeerMethod(), GetPeerRequest.getDefaultInstance(), 30_000);
+assertThat(calls.attempts()).isEqualTo(LISTS_MAX + 3);
+
+calls.time.pass(Duration.ofSeconds(4));
+assertThat(burst).allMatch(CallWindowTest::succeeded); }
+
+@Test
     void lastingOverload_startsTheMutationsThatCanStillFinish() {
-        mutations(SIZE, 1_200);
-        List<CompletableFuture<?>> old = mutations(SIZE, 1_200);
+        mutations(MUTATIONS_MAX, 1_200);
+        List<CompletableFuture<?>> old = mutations(MUTATIONS_MAX, 1_200);
         calls.time.pass(Duration.ofMillis(900));
-        List<CompletableFuture<?>> recent = mutations(SIZE, 1_200);
+        List<CompletableFuture<?>> recent = mutations(MUTATIONS_MAX, 1_200);
         calls.time.pass(Duration.ofSeconds(2));
 
-        assertThat(recent).allMatch(MutationWindowTest::succeeded);
-        assertThat(calls.attempts()).isEqualTo(2 * SIZE);
+        assertThat(recent).allMatch(CallWindowTest::succeeded);
+        assertThat(calls.attempts()).isEqualTo(2 * MUTATIONS_MAX);
         assertThatThrownBy(() -> old.get(0).getNow(null)).cause().isInstanceOfSatisfying(RegistryException.class, e -> {
             assertThat(e.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
             assertThat(e.detail().getApplied()).isEqualTo(Applied.APPLIED_NO);
@@ -89,21 +110,21 @@ class MutationWindowTest {
 
     @Test
     void cancelledMutations_giveUpTheirPlaces() {
-        List<CompletableFuture<?>> running = mutations(SIZE, 30_000);
-        mutations(SIZE, 30_000).forEach(waiting -> waiting.cancel(true));
+        List<CompletableFuture<?>> running = mutations(MUTATIONS_MAX, 30_000);
+        mutations(MUTATIONS_MAX, 30_000).forEach(waiting -> waiting.cancel(true));
         running.forEach(call -> call.cancel(true));
-        assertThat(calls.attempts()).isEqualTo(SIZE);
+        assertThat(calls.attempts()).isEqualTo(MUTATIONS_MAX);
 
-        mutations(2 * SIZE, 30_000);
-        assertThat(calls.attempts()).isEqualTo(2 * SIZE);
+        mutations(2 * MUTATIONS_MAX, 30_000);
+        assertThat(calls.attempts()).isEqualTo(2 * MUTATIONS_MAX);
     }
 
     @Test
     void mutationsThatFailAsTheyStart_doNotOverflowTheStack() {
-        MutationWindow window = new MutationWindow();
-        List<MutationWindow.Turn> turns =
+        CallWindow window = new CallWindow(MUTATIONS_MAX);
+        List<CallWindow.Turn> turns =
                 Stream.generate(() -> window.join(0, 10)).limit(50_000).toList();
-        turns.stream().skip(SIZE).forEach(turn -> turn.started.thenRun(() -> turn.end(0)));
+        turns.stream().skip(MUTATIONS_MAX).forEach(turn -> turn.started.thenRun(() -> turn.end(0)));
 
         turns.get(0).end(0);
 

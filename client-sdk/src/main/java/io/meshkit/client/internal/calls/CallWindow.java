@@ -6,23 +6,31 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the mutations that a client has in flight at one quorum. The others wait here, where no attempt can time out.
- * If they waited in the connection, they would be sent just before their timeout and then again to other nodes, and
- * keep-alives would wait behind them. Thread-safe.
+ * Limits the calls of one kind that a client has in flight at one quorum. The others wait here, where no attempt can
+ * time out. If they waited in the connection, they would time out after a node has worked on them and be sent again to
+ * other nodes, and keep-alives would wait behind them. Thread-safe.
  */
-final class MutationWindow {
+final class CallWindow {
     /** Fills several log entries, and leaves room for other calls in a session of 1,024. */
-    static final int SIZE = 900;
+    static final int MUTATIONS_MAX = 900;
+
+/** A client parses this many responses of a megabyte well within the timeout of an attempt. */
+static final int LISTS_MAX = 128;
+
+final int size;
+
 
     private final TreeSet<Turn> waiting = new TreeSet<>(Comparator.comparingLong(turn -> turn.number));
     private long turns;
     private int running;
     private boolean starting;
 
+CallWindow(int size) { this.size = size; }
+
     /** Every turn must be ended. It has already started if the window has room. */
     synchronized Turn join(long nowNanos, long deadlineNanos) {
         Turn turn = new Turn(turns++, deadlineNanos - (deadlineNanos - nowNanos) / 4);
-        if (running < SIZE && waiting.isEmpty()) {
+        if (running < size && waiting.isEmpty()) {
             turn.occupy();
             turn.started.complete(true);
         } else {
@@ -32,7 +40,7 @@ final class MutationWindow {
     }
 
     private synchronized @Nullable Turn next(long nowNanos) {
-        if (running == SIZE || waiting.isEmpty()) {
+        if (running == size || waiting.isEmpty()) {
             starting = false;
             return null;
         }
@@ -43,9 +51,9 @@ final class MutationWindow {
         return next;
     }
 
-    /** One mutation's place in the window, or in the queue before it. */
+    /** One call's place in the window, or in the queue before it. */
     final class Turn {
-        /** Completes with true when the mutation may be sent, or with false if it has expired. */
+        /** Completes with true when the call may be sent, or with false if it has expired. */
         final CompletableFuture<Boolean> started = new CompletableFuture<>();
 
         private final long number;
@@ -64,20 +72,20 @@ final class MutationWindow {
             running++;
         }
 
-        /** Has no effect once the mutation has started. */
+        /** Has no effect once the call has started. */
         void expire() {
             started.complete(false);
         }
 
-        /** Starts the next mutations on this thread. */
+        /** Starts the next calls on this thread. */
         void end(long nowNanos) {
-            synchronized (MutationWindow.this) {
+            synchronized (CallWindow.this) {
                 if (!occupies) {
                     waiting.remove(this);
                     return;
                 }
                 running--;
-                // A mutation can fail as it starts, so only the outermost call may start others.
+                // A call can fail as it starts, so only the outermost call may start others.
                 if (starting) {
                     return;
                 }
