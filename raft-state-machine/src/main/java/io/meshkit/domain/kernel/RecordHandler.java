@@ -197,12 +197,8 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         if (context.hasChanged(ref)) {
             return new Step.Refused(changesTwice(ref));
         }
-        long countMax = kind.countMax(context.limits());
-        if (current == null && context.count(kind) >= countMax) {
-            return new Step.Refused(Errors.of(
-                    ErrorCode.LIMIT_EXCEEDED,
-                    "there are " + countMax + " " + Errors.plural(kind.name()) + " already",
-                    "remove some that are no longer needed"));
+        if (current == null && context.count(kind) >= kind.countMax(context.limits())) {
+            return new Step.Refused(kind.limitReached(context));
         }
         ErrorDetail overQuota = current == null ? kind.overQuota(context, ref) : null;
         if (overQuota != null) {

@@ -2,9 +2,11 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.RecordMeta;
@@ -40,6 +42,14 @@ public interface RecordKind<T extends Message> {
 
     /** The maximum number of records of this kind. */
     long countMax(DomainLimits limits);
+
+    /** The error for a new record once there are {@link #countMax} of this kind. */
+    default ErrorDetail limitReached(CommandContext context) {
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "there are " + countMax(context.limits()) + " " + Errors.plural(name()) + " already",
+                "remove some that are no longer needed");
+    }
 
     /** Why a quota forbids another record in this one's namespace, or null. */
     default @Nullable ErrorDetail overQuota(CommandContext context, RecordRef<T> ref) {

@@ -1,14 +1,17 @@
 package io.meshkit.domain.records;
 
 import com.google.protobuf.Parser;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.KeyWriter;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.LeaseRow;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.RecordMeta;
@@ -134,5 +137,16 @@ public final class PeerKind implements RecordKind<Peer> {
     @Override
     public long countMax(DomainLimits limits) {
         return limits.peersMax();
+    }
+
+    @Override
+    public ErrorDetail limitReached(CommandContext context) {
+        if (context.featureLevel() < FeatureLevel.PEER_LIMIT) {
+            return RecordKind.super.limitReached(context);
+        }
+        return Errors.of(
+                ErrorCode.LIMIT_EXCEEDED,
+                "the registry has " + context.count(this) + " peers, and its limit is " + countMax(context.limits()),
+                "deregister peers that are no longer needed, or raise limits.peers-max on every node");
     }
 }

@@ -32,7 +32,9 @@ class PeerLimitTest {
 
         assertThat(limit(1).error()).isNull();
         assertThat(registry.journal.getLast().getVerb()).isEqualTo("SetPeerLimit");
-        assertThat(registry.mutate(Make.register("c")).code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+        Registry.Answer refused = registry.mutate(Make.register("c"));
+        assertThat(refused.code()).isEqualTo(ErrorCode.LIMIT_EXCEEDED);
+        assertThat(refused.error()).asString().contains("has 2 peers, and its limit is 1", "limits.peers-max");
         assertThat(registry.mutate(Make.cordon("b")).error()).isNull();
 
         limit(3);
