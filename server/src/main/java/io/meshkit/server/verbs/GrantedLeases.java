@@ -18,6 +18,13 @@ import java.util.stream.LongStream;
 final class GrantedLeases {
     private GrantedLeases() {}
 
+    static boolean mayGrant(Message request) {
+        return request instanceof RegisterPeerRequest
+                || request instanceof RegisterWorkerRequest
+                || request instanceof CampaignRequest
+                || request instanceof TransactRequest;
+    }
+
     /** @param response perhaps in {@link WireForm} */
     static List<Long> of(Message request, Message response) {
         // The id is 0 if the mutation has only led to a request for approval.

@@ -88,7 +88,7 @@ public final class Mutations {
      */
     Message handle(Verb verb, Message request, Principal principal, Deadline deadline) {
         Message response = runInTurn(verb, request, principal, deadline);
-        if (result(response).getReplayed()) {
+        if (GrantedLeases.mayGrant(request) && result(response).getReplayed()) {
             // A caller that is still retrying is alive, but cannot renew a lease whose id it has not received.
             List<Long> leases = GrantedLeases.of(request, response);
             if (!leases.isEmpty()) {

@@ -3,7 +3,6 @@ package io.meshkit.server.discovery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.meshkit.domain.Commands;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.services.Instance;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.storage.StoreSnapshot;
@@ -12,7 +11,6 @@ import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.LabelPeerRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PutServiceRequest;
-import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.Service;
 import java.util.List;
@@ -27,11 +25,7 @@ class CatalogTest {
 
     @BeforeEach
     void raiseLevel() {
-        apply(Commands.ofSystem(
-                RaiseFeatureLevelRequest.newBuilder()
-                        .setLevel(FeatureLevel.NEWEST)
-                        .build(),
-                "meshkit:upkeep"));
+        replica.raiseToNewestFeatureLevel();
     }
 
     @AfterEach

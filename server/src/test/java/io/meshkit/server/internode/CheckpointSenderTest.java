@@ -4,13 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.stub.ServerCallStreamObserver;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.Commands;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.CheckpointPart;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Peers;
 import io.meshkit.testing.Await;
-import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.omnirelay.transport.Errors;
 import java.nio.file.Path;
 import java.util.List;
@@ -137,13 +135,7 @@ class CheckpointSenderTest {
 
     @Test
     void receiverOfAnOlderVersion_isNotifiedThatItsVersionCannotReadTheState() throws Exception {
-        replica.apply(Commands.withRequestId(
-                Commands.ofSystem(
-                        RaiseFeatureLevelRequest.newBuilder()
-                                .setLevel(FeatureLevel.NEWEST)
-                                .build(),
-                        "meshkit:test"),
-                "r"));
+        replica.raiseToNewestFeatureLevel();
         CheckpointSender sender = new CheckpointSender(replica, directory.resolve("sending"), () -> 0);
         Receiver old = new Receiver(true);
         sender.send(0, old);

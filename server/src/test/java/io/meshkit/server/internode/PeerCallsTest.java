@@ -13,7 +13,6 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
@@ -36,7 +35,6 @@ import io.meshkit.v1.Command;
 import io.meshkit.v1.DeniedAttempt;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PatchConfigRequest;
-import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.SeedAccessRequest;
@@ -155,13 +153,7 @@ class PeerCallsTest {
 
     @Test
     void forward_ofTheLastUseOfTokens_isApplied() throws Exception {
-        replica.apply(Commands.withRequestId(
-                Commands.ofSystem(
-                        RaiseFeatureLevelRequest.newBuilder()
-                                .setLevel(FeatureLevel.NEWEST)
-                                .build(),
-                        "meshkit:upkeep"),
-                "level"));
+        replica.raiseToNewestFeatureLevel();
         Command used = Commands.ofSystem(
                 RecordTokenUseRequest.newBuilder()
                         .addUses(RecordTokenUseRequest.TokenUse.newBuilder().setTokenId("t-1"))

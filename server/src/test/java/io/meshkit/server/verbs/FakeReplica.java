@@ -3,9 +3,11 @@ package io.meshkit.server.verbs;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
+import io.meshkit.domain.Commands;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.FollowerProgress;
 import io.meshkit.raft.LeaderLossVote;
@@ -19,6 +21,7 @@ import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.LogEntry;
+import io.meshkit.v1.RaiseFeatureLevelRequest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,6 +87,13 @@ public final class FakeReplica implements Replica {
     /** Notifies this listener of what is applied from now on. */
     public synchronized void listen(ApplyListener next) {
         listener = next;
+    }
+
+    public void raiseToNewestFeatureLevel() {
+        var request = RaiseFeatureLevelRequest.newBuilder()
+                .setLevel(FeatureLevel.NEWEST)
+                .build();
+        apply(Commands.withRequestId(Commands.ofSystem(request, "meshkit:upkeep"), "level"));
     }
 
     /** Applies the command as the leader's log would bring it to any node. */

@@ -8,12 +8,12 @@ import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Duration;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.Durations;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
-import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;
@@ -30,14 +30,17 @@ import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.CampaignRequest;
 import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.ErrorDetail.Applied;
+import io.meshkit.v1.LeadershipServiceGrpc;
 import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.OwnershipServiceGrpc;
 import io.meshkit.v1.PeerMutationResponse;
-import io.meshkit.v1.RaiseFeatureLevelRequest;
+import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.RegisterPeerRequest;
 import io.meshkit.v1.RegisterWorkerRequest;
 import io.meshkit.v1.TransactRequest;
 import io.meshkit.v1.TransactResponse;
 import io.meshkit.v1.TransactionOperation;
+import io.meshkit.v1.TransactionServiceGrpc;
 import io.meshkit.v1.Worker;
 import io.meshkit.v1.WorkerMutationResponse;
 import io.omnirelay.transport.WireForm;
@@ -79,7 +82,7 @@ class MutationsTest {
             TestAccess.denials(),
             (ids, principal) -> renewed.addAll(ids),
             NodeClock.system());
-    private final Verb verb = verb("RegisterPeer");
+    private final Verb verb = Verb.of(PeerServiceGrpc.getRegisterPeerMethod());
     private final ExecutorService callers = Executors.newVirtualThreadPerTaskExecutor();
 
     @AfterEach
@@ -87,16 +90,9 @@ class MutationsTest {
         callers.shutdownNow();
     }
 
-    private static Verb verb(String name) {
-        return Contract.verbs().stream()
-                .filter(candidate -> candidate.name().equals(name))
-                .findFirst()
-                .orElseThrow();
-    }
-
-    private Message sendTwice(String rpc, Message request) {
-        mutations.handle(verb(rpc), request, TESTER, Deadline.inMs(5_000));
-        return WireForm.whole(mutations.handle(verb(rpc), request, TESTER, Deadline.inMs(5_000)));
+    private Message sendTwice(MethodDescriptor<?, ?> rpc, Message request) {
+        mutations.handle(Verb.of(rpc), request, TESTER, Deadline.inMs(5_000));
+        return WireForm.whole(mutations.handle(Verb.of(rpc), request, TESTER, Deadline.inMs(5_000)));
     }
 
     private static MutationOptions requestId(String id) {
@@ -171,24 +167,19 @@ class MutationsTest {
 
     @Test
     void handle_retryOfAMutationThatGrantedALease_renewsIt() {
-        replica.apply(Commands.withRequestId(
-                Commands.ofSystem(
-                        RaiseFeatureLevelRequest.newBuilder()
-                                .setLevel(FeatureLevel.NEWEST)
-                                .build(),
-                        "meshkit:upkeep"),
-                "level"));
+        replica.raiseToNewestFeatureLevel();
 
-        var peer = (PeerMutationResponse) sendTwice("RegisterPeer", withLease(registration("p1", "peer")));
+        var peer = (PeerMutationResponse)
+                sendTwice(PeerServiceGrpc.getRegisterPeerMethod(), withLease(registration("p1", "peer")));
         var worker = (WorkerMutationResponse) sendTwice(
-                "RegisterWorker",
+                OwnershipServiceGrpc.getRegisterWorkerMethod(),
                 RegisterWorkerRequest.newBuilder()
                         .setOptions(requestId("worker"))
                         .setWorker(Worker.newBuilder().setNamespace("orders").setNodeId("p1"))
                         .setLeaseTtl(TTL)
                         .build());
         var campaign = (CampaignResponse) sendTwice(
-                "Campaign",
+                LeadershipServiceGrpc.getCampaignMethod(),
                 CampaignRequest.newBuilder()
                         .setOptions(requestId("campaign"))
                         .setScope("x")
@@ -207,9 +198,10 @@ class MutationsTest {
     void handle_retry_renewsNoLeaseThatAnotherMutationGranted() {
         register(withLease(Peers.registration("p1")));
 
-        var unchanged = (PeerMutationResponse) sendTwice("RegisterPeer", registration("p1", "without-lease"));
+        var unchanged = (PeerMutationResponse)
+                sendTwice(PeerServiceGrpc.getRegisterPeerMethod(), registration("p1", "without-lease"));
         var both = (TransactResponse) sendTwice(
-                "Transact",
+                TransactionServiceGrpc.getTransactMethod(),
                 TransactRequest.newBuilder()
                         .setOptions(requestId("both"))
                         .addOperations(TransactionOperation.newBuilder().setRegisterPeer(Peers.registration("p1")))
