@@ -23,7 +23,6 @@ import org.junit.jupiter.api.Test;
 class BusyServerTest {
     private static final BehaveRequest CALLER =
             BehaveRequest.newBuilder().setWhat("caller").build();
-    private static final int TLS_HANDSHAKE_RECORD = 22;
 
     private final TransportLimits limits = TransportLimits.builder()
             .handshakesPerAddressMax(4)
@@ -54,7 +53,7 @@ class BusyServerTest {
             for (int i = 0; i < 6; i++) {
                 Socket stalled = new Socket("127.0.0.1", port);
                 opened.add(stalled);
-                stalled.getOutputStream().write(TLS_HANDSHAKE_RECORD);
+                stalled.getOutputStream().write(RawHttp.TLS_HANDSHAKE_RECORD);
             }
         }
 

@@ -19,6 +19,9 @@ import javax.net.ssl.SSLSocket;
 
 /** HTTP/1.1 by hand, for what no well-behaved client would send. */
 final class RawHttp {
+    /** The first byte of a ClientHello. */
+    static final int TLS_HANDSHAKE_RECORD = 22;
+
     private RawHttp() {}
 
     static SSLSocket connect(int port) throws IOException {

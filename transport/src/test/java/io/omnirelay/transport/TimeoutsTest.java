@@ -28,9 +28,6 @@ class TimeoutsTest {
     /** Than the defaults of the handshake's time and the head's are over. */
     private static final int SOONER_MS = 8_000;
 
-    /** The first byte of a ClientHello. */
-    private static final int TLS_HANDSHAKE_RECORD = 22;
-
     private final HttpClient client =
             HttpClient.newBuilder().sslContext(TestPki.sslContext(false)).build();
 
@@ -63,7 +60,7 @@ class TimeoutsTest {
         try (LibraryFixture library = library(limits -> limits.handshakeTimeout(SHORT));
                 Socket socket = new Socket("localhost", library.server.grpcPort())) {
             socket.setSoTimeout(SOONER_MS);
-            socket.getOutputStream().write(TLS_HANDSHAKE_RECORD);
+            socket.getOutputStream().write(RawHttp.TLS_HANDSHAKE_RECORD);
 
             assertThat(socket.getInputStream().readAllBytes()).hasSizeLessThan(100);
             Await.until(() -> !library.connections.isEmpty());

@@ -1,5 +1,7 @@
 package io.meshkit.server.verbs;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Applied;
@@ -93,7 +95,8 @@ public final class FakeReplica implements Replica {
         var request = RaiseFeatureLevelRequest.newBuilder()
                 .setLevel(FeatureLevel.NEWEST)
                 .build();
-        apply(Commands.withRequestId(Commands.ofSystem(request, "meshkit:upkeep"), "level"));
+        CommandOutcome outcome = apply(Commands.withRequestId(Commands.ofSystem(request, "meshkit:upkeep"), "level"));
+        assertThat(outcome.hasRejection()).as("%s", outcome).isFalse();
     }
 
     /** Applies the command as the leader's log would bring it to any node. */

@@ -138,7 +138,7 @@ public final class CallTask<Q extends Message, R extends Message>
         if (traits.kind() == VerbKind.VERB_KIND_MUTATION) {
             return regionRoute.router().mutations();
         }
-        ReadLevel level = method.getFullMethodName().contains("/List") ? traits.level(request) : null;
+        ReadLevel level = traits.list() ? traits.level(request) : null;
         return level == null ? null : regionRoute.router().lists(level);
     }
 

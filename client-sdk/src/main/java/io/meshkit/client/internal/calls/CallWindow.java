@@ -14,18 +14,19 @@ final class CallWindow {
     /** Fills several log entries, and leaves room for other calls in a session of 1,024. */
     static final int MUTATIONS_MAX = 900;
 
-/** A client parses this many responses of a megabyte well within the timeout of an attempt. */
-static final int LISTS_MAX = 128;
+    /** A client parses this many responses of a megabyte well within the timeout of an attempt. */
+    static final int LISTS_MAX = 128;
 
-final int size;
-
+    final int size;
 
     private final TreeSet<Turn> waiting = new TreeSet<>(Comparator.comparingLong(turn -> turn.number));
     private long turns;
     private int running;
     private boolean starting;
 
-CallWindow(int size) { this.size = size; }
+    CallWindow(int size) {
+        this.size = size;
+    }
 
     /** Every turn must be ended. It has already started if the window has room. */
     synchronized Turn join(long nowNanos, long deadlineNanos) {

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param kind    read, mutation or node RPC
  * @param safe    changes nothing, so that repeating it is harmless
+ * @param list    a List RPC, whose response can be large
  * @param hedging when a second attempt may be made while the first is in flight
  * @param reach   in which region it starts
  * @param options the request's MutationOptions, or null
@@ -30,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record MethodTraits(
         VerbKind kind,
         boolean safe,
+        boolean list,
         Hedging hedging,
         Reach reach,
         @Nullable FieldDescriptor options,
@@ -52,7 +54,8 @@ public record MethodTraits(
     public static MethodTraits of(MethodDescriptor<?, ?> method) {
         if (!(method.getSchemaDescriptor() instanceof ProtoMethodDescriptorSupplier supplier)) {
             Hedging hedging = method.isSafe() ? Hedging.IF_UNHEALTHY : Hedging.NEVER;
-            return new MethodTraits(VerbKind.VERB_KIND_NODE, method.isSafe(), hedging, Reach.HOME, null, null, null);
+            return new MethodTraits(
+                    VerbKind.VERB_KIND_NODE, method.isSafe(), false, hedging, Reach.HOME, null, null, null);
         }
         Descriptors.MethodDescriptor verb = supplier.getMethodDescriptor();
         VerbKind kind = verb.getOptions().getExtension(Annotations.rule).getKind();
@@ -64,6 +67,7 @@ public record MethodTraits(
         return new MethodTraits(
                 kind,
                 safe,
+                verb.getName().startsWith("List"),
                 hedging(verb, safe || hasRequestId(kind, options)),
                 Reach.of(method, kind),
                 options,
@@ -140,6 +144,6 @@ public record MethodTraits(
 
     /** The same RPC, asked elsewhere. */
     public MethodTraits at(Reach other) {
-        return new MethodTraits(kind, safe, hedging, other, options, read, info);
+        return new MethodTraits(kind, safe, list, hedging, other, options, read, info);
     }
 }

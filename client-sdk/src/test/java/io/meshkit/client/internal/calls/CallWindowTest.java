@@ -1,9 +1,6 @@
 package io.meshkit.client.internal.calls;
 
 import static io.meshkit.client.internal.calls.CallWindow.LISTS_MAX;
-import io.meshkit.v1.ListPeersRequest;
-import io.meshkit.v1.ReadLevel;
-import io.meshkit.v1.ReadOptions;
 import static io.meshkit.client.internal.calls.CallWindow.MUTATIONS_MAX;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -19,7 +16,10 @@ import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.KeepAliveRequest;
 import io.meshkit.v1.LeaseServiceGrpc;
+import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.ReadLevel;
+import io.meshkit.v1.ReadOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -50,10 +50,15 @@ class CallWindowTest {
     }
 
     private List<CompletableFuture<?>> lists(int count, ReadLevel level) {
-ListPeersRequest request = ListPeersRequest.newBuilder().setRead(ReadOptions.newBuilder().setLevel(level)).build();
-return Stream.<CompletableFuture<?>>generate(() -> call(PeerServiceGrpc.getListPeersMethod(), request, 30_000)).limit(count).toList(); }
+        ListPeersRequest request = ListPeersRequest.newBuilder()
+                .setRead(ReadOptions.newBuilder().setLevel(level))
+                .build();
+        return Stream.<CompletableFuture<?>>generate(() -> call(PeerServiceGrpc.getListPeersMethod(), request, 30_000))
+                .limit(count)
+                .toList();
+    }
 
-private static boolean succeeded(CompletableFuture<?> call) {
+    private static boolean succeeded(CompletableFuture<?> call) {
         return call.isDone() && !call.isCompletedExceptionally();
     }
 
@@ -79,20 +84,22 @@ private static boolean succeeded(CompletableFuture<?> call) {
         assertThat(calls.attempts()).isEqualTo(MUTATIONS_MAX + 2);
     }
 
-    @Test void lists_waitOnlyForListsOfTheirLevel() {
-List<CompletableFuture<?>> burst = lists(3 * LISTS_MAX, ReadLevel.READ_LEVEL_LINEARIZABLE);
-lists(1, ReadLevel.READ_LEVEL_UNSPECIFIED);
-assertThat(calls.attempts()).isEqualTo(LISTS_MAX);
+    @Test
+    void lists_waitOnlyForListsOfTheirLevel() {
+        List<CompletableFuture<?>> burst = lists(3 * LISTS_MAX, ReadLevel.READ_LEVEL_LINEARIZABLE);
+        lists(1, ReadLevel.READ_LEVEL_UNSPECIFIED);
+        assertThat(calls.attempts()).isEqualTo(LISTS_MAX);
 
-lists(1, ReadLevel.READ_LEVEL_LOCAL);
-mutations(1, 30_000);
-call(PeerServiceGrpc.getGetPeerMethod(), GetPeerRequest.getDefaultInstance(), 30_000);
-assertThat(calls.attempts()).isEqualTo(LISTS_MAX + 3);
+        lists(1, ReadLevel.READ_LEVEL_LOCAL);
+        mutations(1, 30_000);
+        call(PeerServiceGrpc.getGetPeerMethod(), GetPeerRequest.getDefaultInstance(), 30_000);
+        assertThat(calls.attempts()).isEqualTo(LISTS_MAX + 3);
 
-calls.time.pass(Duration.ofSeconds(4));
-assertThat(burst).allMatch(CallWindowTest::succeeded); }
+        calls.time.pass(Duration.ofSeconds(4));
+        assertThat(burst).allMatch(CallWindowTest::succeeded);
+    }
 
-@Test
+    @Test
     void lastingOverload_startsTheMutationsThatCanStillFinish() {
         mutations(MUTATIONS_MAX, 1_200);
         List<CompletableFuture<?>> old = mutations(MUTATIONS_MAX, 1_200);
