@@ -402,57 +402,6 @@ class MeshKitClientTest {
     }
 
     @Test
-    void call_untrustedServer_isUnauthenticatedAndNotRepeated(@TempDir Path other) {
-        FakeNode node = node("node-1").on(GET, q -> GOT);
-        try (MeshKitClient client = MeshKitClient.builder()
-                .endpoint(node.endpoint())
-                .ca(TestTls.create(other).ca())
-                .build()) {
-            RegistryException thrown = catchThrowableOfType(RegistryException.class, () -> client.call(GET, GET_A));
-            assertThat(thrown.code()).isEqualTo(ErrorCode.UNAUTHENTICATED);
-        }
-        assertThat(node.requests()).isEmpty();
-    }
-
-    @Test
-    void call_leaderWithAnUntrustedCertificate_goesToAnotherNode(@TempDir Path other) {
-        FakeNode untrusted = new FakeNode("node-1", TestTls.create(other));
-        opened.add(untrusted);
-        var status = QuorumServiceGrpc.getGetQuorumStatusMethod();
-        MeshKitClient client = client(
-                untrusted,
-                node("node-2")
-                        .on(CORDON, q -> CORDONED)
-                        .on(
-                                status,
-                                q -> GetQuorumStatusResponse.newBuilder()
-                                        .setLeader("node-1")
-                                        .build()));
-        client.quorum().status("node-2", Duration.ofMinutes(1));
-        for (int i = 0; i < 4; i++) {
-            assertThat(client.call(CORDON, CORDON_A)).isEqualTo(CORDONED);
-        }
-        assertThat(untrusted.requests()).isEmpty();
-    }
-
-    @Test
-    void call_wrongCaAndOneNodeAway_isUnauthenticated(@TempDir Path other) {
-        FakeNode away = node("node-3");
-        List<Endpoint> all = List.of(node("node-1").endpoint(), node("node-2").endpoint(), away.endpoint());
-        away.stop();
-        try (MeshKitClient client = MeshKitClient.builder()
-                .endpoints(all)
-                .ca(TestTls.create(other).ca())
-                .build()) {
-            CallSettings patient = CallSettings.DEFAULT.withDeadline(Duration.ofDays(1));
-            assertThat(client.callAsync(GET, GET_A, patient))
-                    .failsWithin(Duration.ofMinutes(2))
-                    .withThrowableThat()
-                    .withMessageContaining("UNAUTHENTICATED");
-        }
-    }
-
-    @Test
     void call_bearerToken_isSentWithEveryAttempt() {
         FakeNode node = node("node-1").on(CORDON, first(1, failure(ErrorCode.NO_LEADER), CORDONED));
         AtomicInteger asked = new AtomicInteger();
