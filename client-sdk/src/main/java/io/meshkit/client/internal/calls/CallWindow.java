@@ -14,8 +14,8 @@ final class CallWindow {
     /** Fills several log entries, and leaves room for other calls in a session of 1,024. */
     static final int MUTATIONS_MAX = 900;
 
-    /** A client parses this many responses of a megabyte well within the timeout of an attempt. */
-    static final int LISTS_MAX = 128;
+    /** Fits into a session beside the mutations. A client parses this many large responses before they time out. */
+    static final int LISTS_MAX = 64;
 
     final int size;
 

@@ -20,6 +20,7 @@ import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.ReadLevel;
 import io.meshkit.v1.ReadOptions;
+import io.omnirelay.transport.client.session.SessionOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -82,6 +83,14 @@ class CallWindowTest {
         call(PeerServiceGrpc.getGetPeerMethod(), GetPeerRequest.getDefaultInstance(), 30_000);
 
         assertThat(calls.attempts()).isEqualTo(MUTATIONS_MAX + 2);
+    }
+
+    @Test
+    void burstOfMutationsAndLists_leavesRoomInTheSessionForKeepAlives() {
+        mutations(2 * MUTATIONS_MAX, 30_000);
+        lists(2 * LISTS_MAX, ReadLevel.READ_LEVEL_LINEARIZABLE);
+
+        assertThat(calls.attempts()).isLessThan(SessionOptions.DEFAULT.callsInFlightMax());
     }
 
     @Test
