@@ -65,8 +65,8 @@ final class LimitsSettings {
                             0,
                             MIB,
                             "TLS handshakes that one IP address has in flight on each TCP port. Others wait for their turn."
-                                    + " Raise it if many clients connect through one proxy or NAT gateway.")
-                    .zero("eight for each CPU core"),
+                                    + " If many clients share an address, a low limit can delay their reconnection until leases expire.")
+                    .zero("no limit"),
             number(
                             "limits.peers-max",
                             "peers",

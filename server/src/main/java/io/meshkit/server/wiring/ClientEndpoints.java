@@ -42,8 +42,6 @@ final class ClientEndpoints implements AutoCloseable {
      */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final int HANDSHAKES_PER_ADDRESS = 8 * Runtime.getRuntime().availableProcessors();
-
     private final OmniRelayServer server;
     private final LongSupplier closeWithinMs;
 
@@ -127,9 +125,7 @@ final class ClientEndpoints implements AutoCloseable {
                 .connectionsMax(limits.connectionsMax())
                 .socketsMax(socketsMax)
                 .handshakesPerAddressMax(
-                        limits.handshakesPerAddressMax() == 0
-                                ? HANDSHAKES_PER_ADDRESS
-                                : limits.handshakesPerAddressMax())
+                        limits.handshakesPerAddressMax() == 0 ? Integer.MAX_VALUE : limits.handshakesPerAddressMax())
                 .handshakeTimeout(HANDSHAKE_TIMEOUT)
                 .streamsPerConnectionMax(limits.streamsPerConnectionMax())
                 .requestsInFlightMax(limits.requestsInFlightMax())
