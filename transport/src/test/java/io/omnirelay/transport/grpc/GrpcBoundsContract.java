@@ -33,11 +33,13 @@ interface GrpcBoundsContract extends GrpcUnderTest {
     @Test
     default void cancelAfterBegin() throws Exception {
         fixture().cancelled.clear();
+        int before = fixture().hanging.get();
         AnswerRecorder<StreamingInputResponse> answer = new AnswerRecorder<>();
         ClientCallStreamObserver<StreamingInputRequest> requests =
                 (ClientCallStreamObserver<StreamingInputRequest>) async().streamingInputCall(answer);
         requests.onNext(StreamingInputRequest.getDefaultInstance());
-        Await.until(requests::isReady);
+        // The service never sees a call that is cancelled before it has started.
+        Await.until(() -> fixture().hanging.get() > before);
         requests.cancel("enough", null);
 
         assertThat(answer.nextCode()).isEqualTo(Status.Code.CANCELLED);

@@ -59,7 +59,7 @@ public final class InteropFixture implements AutoCloseable {
 
     public final Queue<TransportEvents.RequestSummary> summaries = new ConcurrentLinkedQueue<>();
     public final Queue<String> connections = new ConcurrentLinkedQueue<>();
-    /** Calls that hang. */
+    /** Calls that have reached the service, and hang or wait for more requests. */
     public final AtomicInteger hanging = new AtomicInteger();
 
     public final AtomicLong floodedBytes = new AtomicLong();
@@ -245,6 +245,7 @@ public final class InteropFixture implements AutoCloseable {
         @Override
         public StreamObserver<StreamingInputRequest> streamingInputCall(StreamObserver<StreamingInputResponse> out) {
             ((ServerCallStreamObserver<StreamingInputResponse>) out).setOnCancelHandler(() -> cancelled.add("input"));
+            hanging.incrementAndGet();
             return new StreamObserver<>() {
                 private int sum;
 

@@ -206,6 +206,7 @@ class SessionTest {
         Metadata trailers = new Metadata();
         SessionMetadata.decode(refused.getTrailersList(), trailers);
         assertThat(Errors.of(Status.RESOURCE_EXHAUSTED, trailers).code()).isEqualTo(ErrorCode.OVERLOADED);
+        Await.until(() -> fixture.hanging.get() == 4);
         stream.onNext(SessionFrame.newBuilder().addCancels(2).addCancels(99).build());
         assertThat(answer().getStatus()).isEqualTo(Status.Code.CANCELLED.value());
         assertThat(fixture.sawCancellation()).isTrue();
