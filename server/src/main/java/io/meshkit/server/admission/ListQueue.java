@@ -28,7 +28,6 @@ public final class ListQueue {
     private final Map<String, Long> bytesByIdentity = new HashMap<>();
     private final WaitEstimate estimate = new WaitEstimate();
     private int running;
-
     private long bytes;
 
     public ListQueue(Supplier<ListLimits> limits, LongSupplier nanoTime, MetricRegistry metrics) {
