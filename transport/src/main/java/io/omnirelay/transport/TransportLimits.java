@@ -14,7 +14,7 @@ public final class TransportLimits {
     private final int streamsPerConnectionMax;
     private final int connectionsMax;
     private final int socketsMax;
-    private final int handshakesPerAddressMax;
+    private final int handshakesPerAddress;
     private final int requestsInFlightMax;
     private final int sessionCallsMax;
     private final int sessionFrameCallsMax;
@@ -38,7 +38,7 @@ public final class TransportLimits {
         this.streamsPerConnectionMax = builder.streamsPerConnectionMax;
         this.connectionsMax = builder.connectionsMax;
         this.socketsMax = builder.socketsMax;
-        this.handshakesPerAddressMax = builder.handshakesPerAddressMax;
+        this.handshakesPerAddress = builder.handshakesPerAddress;
         this.requestsInFlightMax = builder.requestsInFlightMax;
         this.sessionCallsMax = builder.sessionCallsMax;
         this.sessionFrameCallsMax = builder.sessionFrameCallsMax;
@@ -100,9 +100,12 @@ public final class TransportLimits {
         return socketsMax;
     }
 
-    /** TLS handshakes that one IP address has in flight on each TCP port. Further ones wait for their turn. */
-    public int handshakesPerAddressMax() {
-        return handshakesPerAddressMax;
+    /**
+     * TLS handshakes that one IP address can have in flight on each TCP port, or an eighth of its established connections
+     * if that is more. Further ones wait for their turn.
+     */
+    public int handshakesPerAddress() {
+        return handshakesPerAddress;
     }
 
     /** REST requests being answered at once, and calls on sessions. Over it: 429 OVERLOADED. */
@@ -187,7 +190,7 @@ public final class TransportLimits {
         private int streamsPerConnectionMax = 256;
         private int connectionsMax = 10_000;
         private int socketsMax = Integer.MAX_VALUE;
-        private int handshakesPerAddressMax = Integer.MAX_VALUE;
+        private int handshakesPerAddress = Integer.MAX_VALUE;
         private int requestsInFlightMax = 8_192;
         private int sessionCallsMax = 1_024;
         private int sessionFrameCallsMax = 256;
@@ -254,10 +257,10 @@ public final class TransportLimits {
             return this;
         }
 
-        /** No limit by default; at least 1. See {@link TransportLimits#handshakesPerAddressMax()}. */
-        public Builder handshakesPerAddressMax(int value) {
-            range("handshakesPerAddressMax", value, 1, Integer.MAX_VALUE);
-            this.handshakesPerAddressMax = value;
+        /** No limit by default; at least 1. See {@link TransportLimits#handshakesPerAddress()}. */
+        public Builder handshakesPerAddress(int value) {
+            range("handshakesPerAddress", value, 1, Integer.MAX_VALUE);
+            this.handshakesPerAddress = value;
             return this;
         }
 

@@ -25,7 +25,7 @@ class BusyServerTest {
             BehaveRequest.newBuilder().setWhat("caller").build();
 
     private final TransportLimits limits = TransportLimits.builder()
-            .handshakesPerAddressMax(4)
+            .handshakesPerAddress(4)
             .handshakeTimeout(Duration.ofMinutes(5))
             .build();
     private final LibraryFixture library = new LibraryFixture(limits);

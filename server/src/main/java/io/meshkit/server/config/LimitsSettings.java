@@ -59,14 +59,14 @@ final class LimitsSettings {
                             "Connections per listener; more are closed on arrival.")
                     .hazard("each connection takes a file descriptor, so raise the process's limit too"),
             number(
-                            "limits.handshakes-per-address-max",
+                            "limits.handshakes-per-address",
                             "handshakes",
                             0,
                             0,
                             MIB,
-                            "TLS handshakes that one IP address has in flight on each TCP port. Others wait for their turn."
-                                    + " If many clients share an address, a low limit can delay their reconnection until leases expire.")
-                    .zero("no limit"),
+                            "TLS handshakes that one IP address can have in flight on each TCP port, or an eighth of its"
+                                    + " established connections if that is more. Others wait for their turn.")
+                    .zero("eight for each CPU core"),
             number(
                             "limits.peers-max",
                             "peers",
@@ -161,7 +161,7 @@ final class LimitsSettings {
                 (int) values.number("limits.session-frame-calls-max"),
                 values.number("limits.idle-timeout-ms"),
                 values.number("limits.peers-max"),
-                (int) values.number("limits.handshakes-per-address-max"));
+                (int) values.number("limits.handshakes-per-address"));
     }
 
     static Http3Options http3(Effective values, List<String> problems) {

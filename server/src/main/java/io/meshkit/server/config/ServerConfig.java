@@ -113,7 +113,7 @@ public record ServerConfig(
             int sessionFrameCallsMax,
             long idleTimeoutMs,
             long peersMax,
-            int handshakesPerAddressMax) {}
+            int handshakesPerAddress) {}
 
     /**
      * The host's part of the transport policy.

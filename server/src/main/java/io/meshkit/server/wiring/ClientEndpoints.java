@@ -42,6 +42,8 @@ final class ClientEndpoints implements AutoCloseable {
      */
     private static final Duration HANDSHAKE_TIMEOUT = Duration.ofSeconds(60);
 
+    private static final int HANDSHAKES_PER_ADDRESS = 8 * Runtime.getRuntime().availableProcessors();
+
     private final OmniRelayServer server;
     private final LongSupplier closeWithinMs;
 
@@ -124,8 +126,8 @@ final class ClientEndpoints implements AutoCloseable {
                 .requestTimeoutMax(Duration.ofMillis(limits.requestTimeoutMs()))
                 .connectionsMax(limits.connectionsMax())
                 .socketsMax(socketsMax)
-                .handshakesPerAddressMax(
-                        limits.handshakesPerAddressMax() == 0 ? Integer.MAX_VALUE : limits.handshakesPerAddressMax())
+                .handshakesPerAddress(
+                        limits.handshakesPerAddress() == 0 ? HANDSHAKES_PER_ADDRESS : limits.handshakesPerAddress())
                 .handshakeTimeout(HANDSHAKE_TIMEOUT)
                 .streamsPerConnectionMax(limits.streamsPerConnectionMax())
                 .requestsInFlightMax(limits.requestsInFlightMax())

@@ -40,7 +40,7 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
     TlsNegotiator(SslContext tls, TransportLimits limits, Supplier<Executor> executors) {
         this.tls = tls;
         this.timeout = limits.handshakeTimeout();
-        this.queue = new HandshakeQueue(limits.handshakesPerAddressMax());
+        this.queue = new HandshakeQueue(limits.handshakesPerAddress());
         this.executors = executors;
     }
 

@@ -38,17 +38,26 @@ public final class HandshakeQueue {
      */
     static final int STALLS_PER_EXTRA = 4;
 
-    private final int inFlightMax;
+    /**
+     * An address may have one handshake in flight for this many established connections. When one of three servers
+     * fails, the connections of the others grow by half. That takes about four rounds of handshakes, however many
+     * clients share the address.
+     */
+    static final int CONNECTIONS_PER_HANDSHAKE = 8;
+
+    private final int initialLimit;
     private final Map<InetAddress, Host> hosts = new HashMap<>();
 
-    public HandshakeQueue(int inFlightMax) {
-        this.inFlightMax = inFlightMax;
+    /** @param initialLimit the limit of an address that has few established connections */
+    public HandshakeQueue(int initialLimit) {
+        this.initialLimit = initialLimit;
     }
 
     private final class Host {
         final Set<Turn> inFlight = new HashSet<>();
         final Set<Turn> waiting = new LinkedHashSet<>();
         int stalls;
+        int established;
 
         void start(int count) {
             for (int i = 0; i < count && !waiting.isEmpty(); i++) {
@@ -64,7 +73,7 @@ public final class HandshakeQueue {
         }
 
         int room() {
-            return inFlightMax - inFlight.size();
+            return Math.max(initialLimit, established / CONNECTIONS_PER_HANDSHAKE) - inFlight.size();
         }
     }
 
@@ -97,10 +106,21 @@ public final class HandshakeQueue {
         }
         host.waiting.remove(turn);
         if (host.inFlight.remove(turn)) {
-            host.start(stalled ? host.replacementsForStall() : host.room());
+            host.start(Math.max(host.room(), stalled ? host.replacementsForStall() : 0));
         }
-        if (host.inFlight.isEmpty()) {
-            hosts.remove(turn.address);
+        forgetIfUnused(turn.address, host);
+    }
+
+    private synchronized void countEstablished(InetAddress address, int change) {
+        Host host = hosts.computeIfAbsent(address, unused -> new Host());
+        host.established += change;
+        host.start(host.room());
+        forgetIfUnused(address, host);
+    }
+
+    private void forgetIfUnused(InetAddress address, Host host) {
+        if (host.inFlight.isEmpty() && host.established == 0) {
+            hosts.remove(address);
         }
     }
 
@@ -123,6 +143,14 @@ public final class HandshakeQueue {
                 gate.pipeline().remove(gate.handler());
             }
         }
+
+        void finish() {
+            if (handshake.isSuccess()) {
+                countEstablished(address, 1);
+                gate.channel().closeFuture().addListener(closed -> countEstablished(address, -1));
+            }
+            leave(this, false);
+        }
     }
 
     /** Holds the received bytes back, and passes them on when it is removed. */
@@ -144,7 +172,7 @@ public final class HandshakeQueue {
                 if (join(turn)) {
                     turn.start();
                 }
-                handshake.addListener(done -> leave(turn, false));
+                handshake.addListener(done -> turn.finish());
             }
         }
     }

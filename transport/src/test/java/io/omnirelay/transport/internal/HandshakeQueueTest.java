@@ -13,13 +13,15 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HandshakeQueueTest {
-    private static final int IN_FLIGHT_MAX = 8;
+    private static final int INITIAL_LIMIT = 8;
     private static final String HOST = "192.0.2.1";
     private static final int HELLO_BYTES = 300;
 
-    private final HandshakeQueue queue = new HandshakeQueue(IN_FLIGHT_MAX);
+    private final HandshakeQueue queue = new HandshakeQueue(INITIAL_LIMIT);
 
     private final class Connection extends EmbeddedChannel {
         private final String host;
@@ -59,9 +61,15 @@ class HandshakeQueueTest {
                 .toList();
     }
 
+    private List<Connection> establish(int count) {
+        List<Connection> all = connect(count);
+        all.forEach(each -> each.handshake.trySuccess());
+        return all;
+    }
+
     @Test
     void beyondTheLimit_handshakesWaitInOrder_butNotThoseOfAnotherAddress() {
-        List<Connection> first = connect(IN_FLIGHT_MAX);
+        List<Connection> first = connect(INITIAL_LIMIT);
         List<Connection> later = connect(3);
         assertThat(first).allMatch(Connection::hasStarted);
         assertThat(later).noneMatch(Connection::hasStarted);
@@ -74,8 +82,33 @@ class HandshakeQueueTest {
     }
 
     @Test
+    void limit_growsAndShrinksWithTheEstablishedConnections() {
+        int grown = 3 * INITIAL_LIMIT;
+        List<Connection> established = establish(grown * HandshakeQueue.CONNECTIONS_PER_HANDSHAKE);
+        List<Connection> first = connect(2 * grown);
+        assertThat(first).filteredOn(Connection::hasStarted).hasSize(grown);
+
+        first.forEach(Connection::finishAndReleaseAll);
+        established.stream().skip(1).forEach(Connection::finishAndReleaseAll);
+        assertThat(connect(grown)).filteredOn(Connection::hasStarted).hasSize(INITIAL_LIMIT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 2_000})
+    void clientsOfAFailedServer_reconnectInFourRounds(int connectionsPerServer) {
+        establish(connectionsPerServer);
+        List<Connection> returning = connect(connectionsPerServer / 2);
+        for (int round = 0; round < 4; round++) {
+            List<Connection> started =
+                    returning.stream().filter(Connection::hasStarted).toList();
+            started.forEach(each -> each.handshake.trySuccess());
+        }
+        assertThat(returning).filteredOn(each -> !each.handshake.isSuccess()).isEmpty();
+    }
+
+    @Test
     void helloInSeveralPackets_isPassedOnWhole() {
-        List<Connection> first = connect(IN_FLIGHT_MAX);
+        List<Connection> first = connect(INITIAL_LIMIT);
         Connection waiting = new Connection(HOST).receive(1_400).receive(500);
         first.get(0).handshake.trySuccess();
         assertThat(waiting.hasStarted()).isTrue();
@@ -87,8 +120,8 @@ class HandshakeQueueTest {
     @Test
     void silentAndClosedConnections_takeNoPlace() {
         Connection silent = new Connection(HOST);
-        List<Connection> first = connect(IN_FLIGHT_MAX);
-        connect(IN_FLIGHT_MAX).forEach(Connection::finishAndReleaseAll);
+        List<Connection> first = connect(INITIAL_LIMIT);
+        connect(INITIAL_LIMIT).forEach(Connection::finishAndReleaseAll);
         silent.receive(HELLO_BYTES);
         assertThat(first).allMatch(Connection::hasStarted);
 
@@ -98,9 +131,9 @@ class HandshakeQueueTest {
 
     @Test
     void stalledHandshakes_stayOpen_andMakeRoomForAFewMore() {
-        List<Connection> stalled = connect(IN_FLIGHT_MAX);
-        List<Connection> next = connect(IN_FLIGHT_MAX + IN_FLIGHT_MAX / HandshakeQueue.STALLS_PER_EXTRA);
-        List<Connection> last = connect(IN_FLIGHT_MAX + 1);
+        List<Connection> stalled = connect(INITIAL_LIMIT);
+        List<Connection> next = connect(INITIAL_LIMIT + INITIAL_LIMIT / HandshakeQueue.STALLS_PER_EXTRA);
+        List<Connection> last = connect(INITIAL_LIMIT + 1);
 
         stalled.forEach(Connection::stall);
         assertThat(stalled).allMatch(Connection::isOpen);
@@ -109,22 +142,24 @@ class HandshakeQueueTest {
         assertThat(last).noneMatch(Connection::hasStarted);
 
         next.forEach(each -> each.handshake.trySuccess());
-        assertThat(last).filteredOn(Connection::hasStarted).hasSize(IN_FLIGHT_MAX);
+        assertThat(last).filteredOn(Connection::hasStarted).hasSize(INITIAL_LIMIT);
     }
 
     @Test
     void waitingConnection_thatSendsTooMuch_isClosed() {
-        connect(IN_FLIGHT_MAX);
+        connect(INITIAL_LIMIT);
         Connection waiting = new Connection(HOST).receive(HandshakeQueue.WAITING_BYTES_MAX);
         assertThat(waiting.isOpen()).isTrue();
         assertThat(waiting.receive(1).isOpen()).isFalse();
     }
 
     @Test
-    void addressWithoutHandshakes_isForgotten() {
-        List<Connection> all = connect(2 * IN_FLIGHT_MAX);
-        assertThat(queue.addresses()).isOne();
+    void addressWithoutConnections_isForgotten() {
+        List<Connection> established = establish(2);
+        List<Connection> all = connect(2 * INITIAL_LIMIT);
         all.forEach(Connection::finishAndReleaseAll);
+        assertThat(queue.addresses()).isOne();
+        established.forEach(Connection::finishAndReleaseAll);
         assertThat(queue.addresses()).isZero();
     }
 }
