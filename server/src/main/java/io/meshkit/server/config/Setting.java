@@ -120,6 +120,7 @@ public record Setting(
         } catch (NumberFormatException e) {
             return "is not a whole number" + (unit.isEmpty() ? "" : " of " + unit);
         }
-        return value >= min && value <= max ? null : "is not within " + min + " and " + max + " (" + unit + ")";
+        boolean valid = (value >= min && value <= max) || (value == 0 && !zero.isEmpty());
+        return valid ? null : "is not within " + min + " and " + max + " (" + unit + ")";
     }
 }

@@ -167,6 +167,11 @@ class ServerConfigTest {
         }
     }
 
+    @Test
+    void load_zeroWithAMeaningOfItsOwn_isAcceptedBelowTheRange() throws Exception {
+        assertThat(problems("limits.peers-max=0")).isEmpty();
+    }
+
     static List<Setting> numbers() {
         return Settings.ALL.stream()
                 .filter(setting ->
