@@ -42,6 +42,7 @@ import io.meshkit.server.verbs.leader.LeaderCalls;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.FinalizeUpgradeResponse;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -230,6 +231,19 @@ public final class GrpcPeerRpc
                 .withDeadlineAfter(Math.max(1, timeoutMs), TimeUnit.MILLISECONDS);
     }
 
+    /** gRPC's own description of a timeout names an internal address, and has no hint. */
+    private static ErrorDetail forClients(Throwable failure) {
+        RegistryException error = Errors.of(failure);
+        if (error.code() != ErrorCode.DEADLINE_EXCEEDED
+                || !error.detail().getHint().isEmpty()) {
+            return error.detail();
+        }
+        return error.detail().toBuilder()
+                .setMessage("another member did not answer in time")
+                .setHint("retry, with the same request id if the call was a mutation")
+                .build();
+    }
+
     /** The answer of a unary call; fails only with RegistryException. */
     static <S extends AbstractStub<S>, T> CompletableFuture<T> call(
             Supplier<S> stub, BiConsumer<S, StreamObserver<T>> method) {
@@ -246,7 +260,7 @@ public final class GrpcPeerRpc
             public void onError(Throwable failure) {
                 // The cause is left out in most cases: a lost connection is ordinary, and its stack trace says nothing.
                 answer.completeExceptionally(
-                        new RegistryException(Errors.of(failure).detail(), isUnknownThere(failure) ? failure : null));
+                        new RegistryException(forClients(failure), isUnknownThere(failure) ? failure : null));
             }
 
             @Override

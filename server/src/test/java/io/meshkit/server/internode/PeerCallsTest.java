@@ -13,6 +13,8 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.internal.v1.ForwardRequest;
+import io.meshkit.internal.v1.NodeServiceGrpc;
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
@@ -32,7 +34,9 @@ import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.testing.Await;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DeniedAttempt;
+import io.meshkit.v1.ErrorDetail.Applied;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.RecordDenialsRequest;
@@ -129,6 +133,20 @@ class PeerCallsTest {
     void forward_toTheLeaderInItsTerm_isApplied() throws Exception {
         assertThat(get(calls.forward(SERVER, Peers.register("p1"), 1, 5_000)).getRevision())
                 .isEqualTo(1);
+    }
+
+    @Test
+    void callThatTimesOut_failsWithAPlainMessageAndAHint() {
+        CompletableFuture<CommandOutcome> answer = GrpcPeerRpc.call(
+                () -> NodeServiceGrpc.newStub(channels.to(SERVER)).withDeadlineAfter(-1, TimeUnit.SECONDS),
+                (stub, observer) -> stub.forward(ForwardRequest.getDefaultInstance(), observer));
+
+        assertThatThrownBy(() -> get(answer)).cause().isInstanceOfSatisfying(RegistryException.class, error -> {
+            assertThat(error.code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
+            assertThat(error.detail().getApplied()).isEqualTo(Applied.APPLIED_UNKNOWN);
+            assertThat(error.detail().getMessage()).isEqualTo("another member did not answer in time");
+            assertThat(error.detail().getHint()).contains("same request id");
+        });
     }
 
     @Test

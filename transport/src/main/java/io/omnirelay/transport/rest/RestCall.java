@@ -113,7 +113,8 @@ final class RestCall<Q, R> extends ServerCall<Q, R> {
                 new RegistryException(RegistryException.detail(
                                 ErrorCode.DEADLINE_EXCEEDED,
                                 "The request was not answered before its deadline",
-                                "Ask for more time with header " + CallHeaders.TIMEOUT)
+                                "Retry later, or ask for more time with header " + CallHeaders.TIMEOUT
+                                        + ", up to the server's maximum")
                         .setApplied(applied)
                         .build()),
                 null);
