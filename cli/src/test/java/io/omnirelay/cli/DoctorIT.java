@@ -54,7 +54,7 @@ class DoctorIT {
         for (String check : List.of("lag", "settings", "udp")) {
             assertThat(found(running, check)).as(check).containsExactly("well node-1");
         }
-        for (String check : List.of("majority", "clock", "version", "authority")) {
+        for (String check : List.of("majority", "clock", "version", "authority", "capacity")) {
             assertThat(found(running, check)).as(check).containsExactly("well quorum");
         }
         assertThat(found(running, "certificate"))

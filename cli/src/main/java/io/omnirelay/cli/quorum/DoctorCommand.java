@@ -17,6 +17,7 @@ import io.omnirelay.cli.common.GlobalOptions;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.doctor.AddressChecks;
+import io.omnirelay.cli.doctor.CapacityChecks;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
 import io.omnirelay.cli.doctor.Finding;
@@ -168,7 +169,7 @@ public final class DoctorCommand implements Callable<Integer> {
             AddressChecks.ofContext(session.context().endpoints(), members).ifPresent(findings::add);
             if (view.serves()) {
                 regions(session, members);
-                leftPeers(session);
+                capacity(session);
                 issuers(session);
             }
             return view.serves();
@@ -213,19 +214,13 @@ public final class DoctorCommand implements Callable<Integer> {
         }
     }
 
-    /** Only a suggestion: an upgrade must not change the exit code. */
-    private void leftPeers(Session session) {
+    private void capacity(Session session) {
         try {
-            if (session.client().quorum().capacity().getLeftPeersAwaitOptIn()) {
-                findings.add(Check.LEFT_PEERS.well(
-                        "quorum",
-                        "peers that have left are kept; to have them removed after a day, set"
-                                + " leases.remove-left-peers to true on every node"));
-            }
+            findings.addAll(CapacityChecks.of(session.client().quorum().capacity()));
         } catch (RegistryException e) {
-            // A credential that may not read the capacity cannot act on the suggestion either.
+            // A credential that may not read the capacity cannot act on the findings either.
             if (e.code().retryable()) {
-                findings.add(Check.LEFT_PEERS.unknown("quorum", e.detail().getMessage()));
+                findings.add(Check.CAPACITY.unknown("quorum", e.detail().getMessage()));
             }
         }
     }

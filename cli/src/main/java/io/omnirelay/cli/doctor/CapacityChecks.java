@@ -1,0 +1,47 @@
+package io.omnirelay.cli.doctor;
+
+import io.meshkit.v1.GetCapacityResponse;
+import io.meshkit.v1.RecordCapacity;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Checks whether the registry has room for more records. */
+public final class CapacityChecks {
+    private static final int WARNING_PERCENT = 90;
+
+    /** The kinds that grow with a mesh. Some others are at their limit in normal operation. */
+    private static final List<String> CHECKED = List.of("peer", "lease", "certificate", "cluster", "shard", "config");
+
+    private CapacityChecks() {}
+
+    public static List<Finding> of(GetCapacityResponse capacity) {
+        List<Finding> findings = new ArrayList<>();
+        capacity.getRecordsList().stream()
+                .filter(CapacityChecks::isNearlyFull)
+                .forEach(kind -> findings.add(warning(kind)));
+        if (findings.isEmpty()) {
+            findings.add(Check.CAPACITY.well("quorum", "there is room for more records"));
+        }
+        // Only a suggestion: an upgrade must not change the exit code of a healthy quorum.
+        if (capacity.getLeftPeersAwaitOptIn()) {
+            findings.add(Check.LEFT_PEERS.well(
+                    "quorum",
+                    "peers that have left are kept; to have them removed after a day, set"
+                            + " leases.remove-left-peers to true on every node"));
+        }
+        return findings;
+    }
+
+    private static boolean isNearlyFull(RecordCapacity kind) {
+        return CHECKED.contains(kind.getKind()) && 100 * kind.getRecords() >= WARNING_PERCENT * kind.getRecordsMax();
+    }
+
+    private static Finding warning(RecordCapacity kind) {
+        boolean raisable = List.of("peer", "lease", "certificate").contains(kind.getKind());
+        return Check.CAPACITY.warning(
+                "quorum",
+                kind.getRecords() + " of at most " + kind.getRecordsMax() + " " + kind.getKind() + " records exist",
+                "remove those that are no longer needed"
+                        + (raisable ? ", or raise limits.peers-max on every node" : ""));
+    }
+}
