@@ -196,7 +196,7 @@ public final class Issuer {
             String pem = Pem.certificates(TextFiles.read(certificateFile)).stream()
                     .map(Pem::encode)
                     .collect(Collectors.joining());
-            return new Ready(CertificateAuthority.load(pem, TextFiles.read(keyFile)), pem);
+            return new Ready(SignatureChecks.authority(pem, TextFiles.read(keyFile)), pem);
         } catch (IOException | GeneralSecurityException e) {
             throw cannot(
                     "cannot use its " + noun,

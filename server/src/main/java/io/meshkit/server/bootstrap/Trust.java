@@ -71,7 +71,7 @@ public final class Trust {
             return false;
         }
         try {
-            certificate.verify(authority.getPublicKey());
+            SignatureChecks.verify(authority, certificate);
             return true;
         } catch (GeneralSecurityException e) {
             return false;

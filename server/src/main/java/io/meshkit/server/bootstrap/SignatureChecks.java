@@ -1,0 +1,53 @@
+package io.meshkit.server.bootstrap;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.omnirelay.pki.CertificateAuthority;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+
+/**
+ * Remembers successful checks of keys and certificates by their content. Members ask each other about their CAs every few
+ * seconds, and repeating these checks would block a thread that serves calls for tens of milliseconds each time.
+ * Thread: any number.
+ */
+final class SignatureChecks {
+    private static final Cache<KeyFiles, CertificateAuthority> AUTHORITIES = newCache();
+    private static final Cache<Signature, Boolean> SIGNATURES = newCache();
+
+    private record KeyFiles(String certificatePem, String keyPem) {}
+
+    private record Signature(X509Certificate authority, X509Certificate certificate) {}
+
+    private SignatureChecks() {}
+
+    /** Entries expire, so that the key of a retired CA does not stay in memory while its successor is in use. */
+    private static <K, V> Cache<K, V> newCache() {
+        return CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumSize(64)
+                .expireAfterAccess(Duration.ofMinutes(2))
+                .build();
+    }
+
+    /** As {@link CertificateAuthority#load}, which proves that the key belongs to the certificate. */
+    static CertificateAuthority authority(String certificatePem, String keyPem) throws GeneralSecurityException {
+        KeyFiles files = new KeyFiles(certificatePem, keyPem);
+        CertificateAuthority authority = AUTHORITIES.getIfPresent(files);
+        if (authority == null) {
+            authority = CertificateAuthority.load(certificatePem, keyPem);
+            AUTHORITIES.put(files, authority);
+        }
+        return authority;
+    }
+
+    /** @throws GeneralSecurityException if the authority's key has not signed the certificate */
+    static void verify(X509Certificate authority, X509Certificate certificate) throws GeneralSecurityException {
+        Signature signature = new Signature(authority, certificate);
+        if (SIGNATURES.getIfPresent(signature) == null) {
+            certificate.verify(authority.getPublicKey());
+            SIGNATURES.put(signature, true);
+        }
+    }
+}
