@@ -17,6 +17,7 @@ import com.google.protobuf.util.FieldMaskUtil;
 import com.google.protobuf.util.Timestamps;
 import java.io.IOException;
 import java.math.BigInteger;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ final class JsonPrinter {
 
     void message(MessageOrBuilder message) throws IOException {
         switch (WellKnown.of(message.getDescriptorForType())) {
-            case TIMESTAMP -> json.writeString(Timestamps.toString(as(message, Timestamp.getDefaultInstance())));
+            case TIMESTAMP -> json.writeString(text(as(message, Timestamp.getDefaultInstance())));
             case DURATION -> json.writeString(Durations.toString(as(message, Duration.getDefaultInstance())));
             case FIELD_MASK ->
                 json.writeString(FieldMaskUtil.toJsonString(as(message, FieldMask.getDefaultInstance())));
@@ -211,5 +212,11 @@ final class JsonPrinter {
         }
         Message whole = message instanceof Message m ? m : ((Message.Builder) message).buildPartial();
         return (T) type.getParserForType().parseFrom(whole.toByteString());
+    }
+
+    /** The same text as that of {@link Timestamps#toString}, which creates a date formatter for each virtual thread. */
+    private static String text(Timestamp time) {
+        Timestamps.checkValid(time);
+        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString();
     }
 }

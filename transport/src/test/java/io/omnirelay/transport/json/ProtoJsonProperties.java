@@ -19,6 +19,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
+import net.jqwik.api.constraints.LongRange;
 import net.jqwik.api.constraints.Size;
 
 /** Any message survives JSON, and protobuf's own JsonFormat reads what we print and writes what we read. */
@@ -31,6 +32,18 @@ class ProtoJsonProperties {
             Everything.Builder back = Everything.newBuilder();
             ProtoJson.parse(ProtoJson.printToString(message, defaults).getBytes(StandardCharsets.UTF_8), back);
             assertThat(back.build()).isEqualTo(message);
+        }
+    }
+
+    @Property(tries = 200, seed = "1")
+    void timestamps_haveTheTextOfJsonFormat(
+            @ForAll @LongRange(min = -62_135_596_800L, max = 253_402_300_799L) long seconds) throws Exception {
+        for (int nanos : new int[] {0, 100_000_000, 120_000, 7}) {
+            Timestamp time =
+                    Timestamp.newBuilder().setSeconds(seconds).setNanos(nanos).build();
+            assertThat(ProtoJson.print(time))
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo(JsonFormat.printer().print(time));
         }
     }
 
