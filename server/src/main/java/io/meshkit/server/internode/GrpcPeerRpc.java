@@ -39,6 +39,7 @@ import io.meshkit.server.members.MemberCalls;
 import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderCalls;
+import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -240,7 +241,7 @@ public final class GrpcPeerRpc
         }
         return error.detail().toBuilder()
                 .setMessage("another member did not answer in time")
-                .setHint("retry, with the same request id if the call was a mutation")
+                .setHint(Waits.RETRY_HINT)
                 .build();
     }
 

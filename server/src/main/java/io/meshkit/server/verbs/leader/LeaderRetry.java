@@ -75,9 +75,7 @@ public final class LeaderRetry {
 
         private static RegistryException leaderChanged() {
             return RegistryException.of(
-                    ErrorCode.LEADERSHIP_LOST,
-                    "the leader changed before it answered",
-                    "retry with the same request id, or read the record");
+                    ErrorCode.LEADERSHIP_LOST, "the leader changed before it answered", Waits.RETRY_HINT);
         }
     }
 

@@ -16,6 +16,9 @@ import java.util.concurrent.TimeoutException;
  * cancels the gRPC call.
  */
 public final class Waits {
+    /** Reads and mutations wait in the same way, so the hint must suit both. */
+    public static final String RETRY_HINT = "retry, with the same request id if the call was a mutation";
+
     private Waits() {}
 
     /**
@@ -77,7 +80,6 @@ public final class Waits {
     }
 
     private static RegistryException timeRanOut(String message) {
-        return RegistryException.of(
-                ErrorCode.DEADLINE_EXCEEDED, message, "retry with the same request id, or read the record");
+        return RegistryException.of(ErrorCode.DEADLINE_EXCEEDED, message, RETRY_HINT);
     }
 }
