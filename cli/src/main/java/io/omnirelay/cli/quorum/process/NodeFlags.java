@@ -34,7 +34,8 @@ public final class NodeFlags {
             "-XX:Tier0ProfileDelayFactor=0.1",
             "-XX:Tier2InvokeNotifyFreqLog=16",
             "-XX:Tier2BackedgeNotifyFreqLog=21",
-            "-XX:Tier2ProfileDelayFactor=80");
+            "-XX:Tier2ProfileDelayFactor=80",
+            "-XX:CICompilerCount=9");
 
     private NodeFlags() {}
 
