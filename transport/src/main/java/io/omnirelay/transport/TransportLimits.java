@@ -101,8 +101,8 @@ public final class TransportLimits {
     }
 
     /**
-     * TLS handshakes that one IP address can have in flight on each TCP port, or an eighth of its established connections
-     * if that is more. Further ones wait for their turn.
+     * TLS handshakes that one IP address can have in flight on each TCP port, or an eighth of its connections that are older
+     * than 20 s if that is more. Further ones wait for their turn.
      */
     public int handshakesPerAddress() {
         return handshakesPerAddress;

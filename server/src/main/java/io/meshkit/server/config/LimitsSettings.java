@@ -65,7 +65,7 @@ final class LimitsSettings {
                             0,
                             MIB,
                             "TLS handshakes that one IP address can have in flight on each TCP port, or an eighth of its"
-                                    + " established connections if that is more. Others wait for their turn.")
+                                    + " connections older than 20 s if that is more. Others wait for their turn.")
                     .zero("eight for each CPU core"),
             number(
                             "limits.peers-max",

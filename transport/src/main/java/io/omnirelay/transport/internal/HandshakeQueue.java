@@ -33,10 +33,11 @@ public final class HandshakeQueue {
     static final int WAITING_BYTES_MAX = 64 << 10;
 
     /**
-     * For this many stalled handshakes, one more may start. Behind a proxy, all clients have one address, so the number
-     * must grow until the healthy ones get through. It grows slowly, because the host may only be busy.
+     * While handshakes stall, the number in flight grows by the initial limit in this many rounds. Behind a proxy, all
+     * clients have one address, so the number must grow until the healthy ones get through. The growth is linear,
+     * because the host may only be busy, and more handshakes would then cause more stalls.
      */
-    static final int STALLS_PER_EXTRA = 4;
+    static final int ROUNDS_TO_GROW = 4;
 
     /**
      * An address may have one handshake in flight for this many established connections. When one of three servers
@@ -44,6 +45,12 @@ public final class HandshakeQueue {
      * clients share the address.
      */
     static final int CONNECTIONS_PER_HANDSHAKE = 8;
+
+    /**
+     * A connection counts as established after this time. Otherwise a fleet that is starting would raise its own limit,
+     * until its host was too busy with handshakes to send the keep-alives of the instances that have already started.
+     */
+    static final Duration ESTABLISHED_AFTER = Duration.ofSeconds(20);
 
     private final int initialLimit;
     private final Map<InetAddress, Host> hosts = new HashMap<>();
@@ -56,7 +63,7 @@ public final class HandshakeQueue {
     private final class Host {
         final Set<Turn> inFlight = new HashSet<>();
         final Set<Turn> waiting = new LinkedHashSet<>();
-        int stalls;
+        double growth;
         int established;
 
         void start(int count) {
@@ -69,7 +76,12 @@ public final class HandshakeQueue {
         }
 
         int replacementsForStall() {
-            return ++stalls % STALLS_PER_EXTRA == 0 ? 2 : 1;
+            growth += (double) initialLimit / ROUNDS_TO_GROW / Math.max(initialLimit, inFlight.size() + 1);
+            if (growth < 1) {
+                return 1;
+            }
+            growth--;
+            return 2;
         }
 
         int room() {
@@ -146,10 +158,16 @@ public final class HandshakeQueue {
 
         void finish() {
             if (handshake.isSuccess()) {
-                countEstablished(address, 1);
-                gate.channel().closeFuture().addListener(closed -> countEstablished(address, -1));
+                Future<?> timer =
+                        gate.executor().schedule(this::establish, ESTABLISHED_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+                gate.channel().closeFuture().addListener(closed -> timer.cancel(false));
             }
             leave(this, false);
+        }
+
+        private void establish() {
+            countEstablished(address, 1);
+            gate.channel().closeFuture().addListener(closed -> countEstablished(address, -1));
         }
     }
 

@@ -9,6 +9,8 @@ import io.netty.channel.embedded.EmbeddedChannel;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -50,7 +52,11 @@ class HandshakeQueueTest {
         }
 
         void stall() {
-            advanceTimeBy(HandshakeQueue.STALLED_AFTER.toMillis(), TimeUnit.MILLISECONDS);
+            pass(HandshakeQueue.STALLED_AFTER);
+        }
+
+        void pass(Duration time) {
+            advanceTimeBy(time.toMillis(), TimeUnit.MILLISECONDS);
             runPendingTasks();
         }
     }
@@ -64,6 +70,7 @@ class HandshakeQueueTest {
     private List<Connection> establish(int count) {
         List<Connection> all = connect(count);
         all.forEach(each -> each.handshake.trySuccess());
+        all.forEach(each -> each.pass(HandshakeQueue.ESTABLISHED_AFTER));
         return all;
     }
 
@@ -93,12 +100,37 @@ class HandshakeQueueTest {
         assertThat(connect(grown)).filteredOn(Connection::hasStarted).hasSize(INITIAL_LIMIT);
     }
 
+    @Test
+    void fleetThatIsStarting_doesNotRaiseItsOwnLimit() {
+        List<Connection> recent = connect(3 * INITIAL_LIMIT * HandshakeQueue.CONNECTIONS_PER_HANDSHAKE);
+        recent.forEach(each -> each.handshake.trySuccess());
+        List<Connection> later = connect(4 * INITIAL_LIMIT);
+        assertThat(later).filteredOn(Connection::hasStarted).hasSize(INITIAL_LIMIT);
+
+        recent.forEach(each -> each.pass(HandshakeQueue.ESTABLISHED_AFTER));
+        assertThat(later).filteredOn(Connection::hasStarted).hasSize(3 * INITIAL_LIMIT);
+    }
+
+    @Test
+    void whileAllHandshakesStall_theirNumberGrowsLinearly() {
+        List<Connection> remaining = new ArrayList<>(connect(1_000));
+
+        for (int round = 0; round < 3 * HandshakeQueue.ROUNDS_TO_GROW; round++) {
+            List<Connection> started =
+                    remaining.stream().filter(Connection::hasStarted).toList();
+            started.forEach(Connection::stall);
+            remaining.removeAll(started);
+        }
+
+        assertThat(remaining).filteredOn(Connection::hasStarted).hasSizeBetween(3 * INITIAL_LIMIT, 4 * INITIAL_LIMIT);
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {100, 2_000})
-    void clientsOfAFailedServer_reconnectInFourRounds(int connectionsPerServer) {
+    void clientsOfAFailedServer_reconnectInFiveRounds(int connectionsPerServer) {
         establish(connectionsPerServer);
         List<Connection> returning = connect(connectionsPerServer / 2);
-        for (int round = 0; round < 4; round++) {
+        for (int round = 0; round < 5; round++) {
             List<Connection> started =
                     returning.stream().filter(Connection::hasStarted).toList();
             started.forEach(each -> each.handshake.trySuccess());
@@ -132,7 +164,7 @@ class HandshakeQueueTest {
     @Test
     void stalledHandshakes_stayOpen_andMakeRoomForAFewMore() {
         List<Connection> stalled = connect(INITIAL_LIMIT);
-        List<Connection> next = connect(INITIAL_LIMIT + INITIAL_LIMIT / HandshakeQueue.STALLS_PER_EXTRA);
+        List<Connection> next = connect(INITIAL_LIMIT + 1);
         List<Connection> last = connect(INITIAL_LIMIT + 1);
 
         stalled.forEach(Connection::stall);
