@@ -49,7 +49,7 @@ groups:
           summary: "{{ $value | humanizePercentage }} of the calls to {{ $labels.job }} fail with server-side errors"
           runbook_url: docs/alerts.md#meshkitcallsfail
       - alert: MeshkitOverloaded
-        expr: sum by (job, instance) (rate(meshkit_admission_refused_total{limit=~"node|mutations"}[5m])) > 0
+        expr: sum by (job, instance) (rate(meshkit_admission_refused_total{limit=~"node|cpu|mutations"}[5m])) > 0
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -23,6 +23,11 @@ public final class Admission {
     /** The retry delay where no rate says when there is room. */
     private static final long CONCURRENCY_RETRY_MS = 50;
 
+    /** So many {@link Overdue} calls of an identity are still served, so that a flood does not cause refusals for others. */
+    static final int OVERDUE_PER_SECOND = 10;
+
+    private static final long OVERDUE_RETRY_MS = 1_000;
+
     private final Supplier<AdmissionLimits> limits;
     private final LongSupplier nanoTime;
     private final Refusals refusals;
@@ -76,10 +81,12 @@ public final class Admission {
 
     private static final class Identity {
         final AtomicInteger calls = new AtomicInteger();
+        final TokenBucket overdue;
         volatile Rate rate;
 
-        Identity(Rate rate) {
-            this.rate = rate;
+        Identity(AdmissionLimits limits, long nowNanos) {
+            this.overdue = new TokenBucket(OVERDUE_PER_SECOND, OVERDUE_PER_SECOND, nowNanos);
+            this.rate = Rate.of(limits, nowNanos);
         }
 
         /** Changed limits begin with a full bucket. */
@@ -111,6 +118,9 @@ public final class Admission {
         Identity identity = identities.computeIfAbsent(principal, name -> identity(now));
         if (kind != Kind.RESERVED) {
             long nanos = nanoTime.getAsLong();
+            if (Overdue.isCurrentTask() && identity.overdue.take(nanos) > 0) {
+                throw refusals.jittered("cpu", "too many calls are waiting for the CPU of this node", OVERDUE_RETRY_MS);
+            }
             long waitNanos = identity.rate(now, nanos).take(nanos);
             if (waitNanos > 0) {
                 throw refusals.of(
@@ -168,7 +178,7 @@ public final class Admission {
         if (identities.size() >= IDENTITIES_MAX) {
             identities.values().removeIf(known -> known.calls.get() == 0 && isIdle(known.rate, nanos));
         }
-        return new Identity(Rate.of(now, nanos));
+        return new Identity(now, nanos);
     }
 
     private static boolean isIdle(Rate rate, long nowNanos) {

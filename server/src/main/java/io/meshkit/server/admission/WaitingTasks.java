@@ -18,6 +18,15 @@ final class WaitingTasks {
      */
     static final long OLD_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A small call that has waited this long is {@link Overdue}, if more than {@link #BACKLOG_KEPT} are waiting. */
+    static final long OVERDUE_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A backlog of this size is served quickly. It can be old only because the process was paused. */
+    static final int BACKLOG_KEPT = 128;
+
+    /** Refusing a call costs less than serving one, so this many overdue tasks get a turn for each of the newest. */
+    static final int OVERDUE_PER_NEWEST = 15;
+
     enum Priority {
         /** The later steps of calls that have started. */
         STARTED,
@@ -47,11 +56,23 @@ final class WaitingTasks {
 
     private static final class Line {
         final ArrayDeque<Waiting> tasks = new ArrayDeque<>();
-        boolean newest;
+        private final boolean sheds;
+        private int turnsUntilNewest;
+
+        Line(boolean sheds) {
+            this.sheds = sheds;
+        }
 
         Runnable take(long nowNanos) {
-            newest = !newest && nowNanos - tasks.getFirst().sinceNanos() >= OLD_NANOS;
-            return (newest ? tasks.removeLast() : tasks.removeFirst()).task();
+            long waitedNanos = nowNanos - tasks.getFirst().sinceNanos();
+            boolean overdue = sheds && waitedNanos >= OVERDUE_NANOS && tasks.size() > BACKLOG_KEPT;
+            if (waitedNanos >= OLD_NANOS && turnsUntilNewest == 0) {
+                turnsUntilNewest = overdue ? OVERDUE_PER_NEWEST : 1;
+                return tasks.removeLast().task();
+            }
+            turnsUntilNewest = Math.max(0, turnsUntilNewest - 1);
+            Runnable oldest = tasks.removeFirst().task();
+            return overdue ? Overdue.mark(oldest) : oldest;
         }
     }
 
@@ -61,7 +82,7 @@ final class WaitingTasks {
 
     WaitingTasks() {
         for (Priority priority : Priority.values()) {
-            lines.put(priority, new Line());
+            lines.put(priority, new Line(priority == Priority.NORMAL));
         }
     }
 

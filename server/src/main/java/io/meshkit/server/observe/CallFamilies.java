@@ -26,7 +26,7 @@ final class CallFamilies {
             gauge("meshkit_admission_identities", "Identities that admission control tracks."),
             counter(
                             "meshkit_admission_refused_total",
-                            "Calls refused by a limit: rate, identity, node, mutations, lists or bytes.")
+                            "Calls refused by a limit: rate, identity, node, cpu, mutations, lists or bytes.")
                     .by("limit"),
             counter("meshkit_access_denied_total", "Refused attempts.").by("code"),
             counter(

@@ -50,6 +50,26 @@ class AdmissionTest {
     }
 
     @Test
+    void overdueCalls_areRefusedOnlyForAnIdentityThatHasMany() {
+        Admission admission = admission(new AdmissionLimits(0, 1, 100, 100, 10));
+
+        Overdue.mark(() -> {
+                    for (int i = 0; i < Admission.OVERDUE_PER_SECOND; i++) {
+                        admission.admit("flood", Kind.ORDINARY).close();
+                    }
+                    refusal(admission, "flood", Kind.ORDINARY);
+                    admission.admit("quiet", Kind.ORDINARY).close();
+                })
+                .run();
+        admission.admit("flood", Kind.ORDINARY).close();
+
+        assertThat(metrics.counter("meshkit_admission_refused_total{limit=\"cpu\"}")
+                        .getCount())
+                .isOne();
+        assertThat(admission.capacity().getCalls()).isZero();
+    }
+
+    @Test
     void rate_zero_isNone() {
         Admission admission = admission(new AdmissionLimits(0, 1, 100, 100, 10));
         for (int i = 0; i < 10_000; i++) {

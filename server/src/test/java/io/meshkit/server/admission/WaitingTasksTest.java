@@ -65,6 +65,30 @@ class WaitingTasksTest {
         assertThat(ran).containsExactly("a", "b", "c");
     }
 
+    private int overdueAmong(Priority priority, int count, long waitedNanos) {
+        WaitingTasks backlog = new WaitingTasks();
+        List<Boolean> overdue = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            backlog.add(priority, () -> overdue.add(Overdue.isCurrentTask()), 0);
+        }
+        backlog.take(count, waitedNanos).forEach(Runnable::run);
+        assertThat(overdue).hasSize(count);
+        return Collections.frequency(overdue, true);
+    }
+
+    @Test
+    void onlyALongAndOldBacklogOfSmallCalls_isOverdue_andSomeOfItIsStillServed() {
+        int many = WaitingTasks.BACKLOG_KEPT + 10 * (WaitingTasks.OVERDUE_PER_NEWEST + 1);
+        long old = WaitingTasks.OVERDUE_NANOS;
+
+        assertThat(overdueAmong(Priority.NORMAL, many, old)).isEqualTo(10 * WaitingTasks.OVERDUE_PER_NEWEST);
+        assertThat(overdueAmong(Priority.NORMAL, many, old - 1)).isZero();
+        assertThat(overdueAmong(Priority.NORMAL, WaitingTasks.BACKLOG_KEPT, old))
+                .isZero();
+        assertThat(List.of(Priority.STARTED, Priority.HIGH, Priority.LOW))
+                .allMatch(priority -> overdueAmong(priority, many, old) == 0);
+    }
+
     @Test
     void oldBacklog_sharesTheTurnsWithTheNewestTasks() {
         List.of("a", "b", "c").forEach(name -> add(Priority.NORMAL, name, 0));
