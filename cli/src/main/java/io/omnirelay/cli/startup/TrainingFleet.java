@@ -29,14 +29,20 @@ import java.util.stream.IntStream;
  * @param recorded the node whose JVM records
  */
 record TrainingFleet(ClientContext context, Path token, String recorded, Duration limit) {
+    /**
+     * Some code runs once for each instance, and only on the leader or only on a follower. The JVM checks its counters
+     * at intervals, so such code needs well over the threshold of calls to be compiled.
+     */
+    private static final int INSTANCES = Training.CALLS_TO_COMPILE * 3 / 2;
+
     private static final int CONCURRENT = 12;
     private static final int SERVICES = 4;
-    private static final int KEEP_ALIVES = 3;
+    private static final int KEEP_ALIVES = 2;
 
     /** @param name is part of the instances' ids */
     void run(String name) {
         try (ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT)) {
-            List<CompletableFuture<Void>> instances = IntStream.range(0, TrainingCalls.ROUNDS)
+            List<CompletableFuture<Void>> instances = IntStream.range(0, INSTANCES)
                     .mapToObj(i -> CompletableFuture.runAsync(
                             () -> instance(name + "-instance-" + i, "service-" + i % SERVICES), threads))
                     .toList();
