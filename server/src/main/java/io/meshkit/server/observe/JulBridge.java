@@ -1,5 +1,7 @@
 package io.meshkit.server.observe;
 
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
 import java.util.logging.Handler;
 import java.util.logging.LogManager;
 import java.util.logging.LogRecord;
@@ -26,12 +28,17 @@ final class JulBridge extends Handler {
     public void publish(LogRecord record) {
         String name = record.getLoggerName() == null ? "java.util.logging" : record.getLoggerName();
         LoggerFactory.getLogger(name)
-                .atLevel(level(record.getLevel().intValue()))
+                .atLevel(level(record))
                 .setCause(record.getThrown())
                 .log(formatter.formatMessage(record));
     }
 
-    private static Level level(int value) {
+    static Level level(LogRecord record) {
+        // gRPC warns whenever a client disconnects before its response is written, which is routine in a fleet.
+        if (record.getThrown() instanceof Http2Exception.StreamException e && e.error() == Http2Error.STREAM_CLOSED) {
+            return Level.DEBUG;
+        }
+        int value = record.getLevel().intValue();
         if (value >= java.util.logging.Level.SEVERE.intValue()) {
             return Level.ERROR;
         }
