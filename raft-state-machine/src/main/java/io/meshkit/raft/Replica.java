@@ -83,6 +83,11 @@ public interface Replica extends AutoCloseable {
      */
     CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs);
 
+    /** @param lingerMs how long the command may wait for others, with which it can share a log entry */
+    default CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs, long lingerMs) {
+        return propose(command, deadlineMs);
+    }
+
     /**
      * The read barrier, only on the leader. Returns a log index: a member that has applied it sees every mutation that
      * was acknowledged anywhere before this call.

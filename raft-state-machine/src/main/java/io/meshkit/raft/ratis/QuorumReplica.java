@@ -255,12 +255,17 @@ public final class QuorumReplica implements RatisReplica {
 
     @Override
     public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
+        return propose(command, deadlineMs, 0);
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs, long lingerMs) {
         Optional<ErrorDetail> tooEarly = tooEarly(command);
         if (tooEarly.isPresent()) {
             return CompletableFuture.completedFuture(
                     CommandOutcome.newBuilder().setRejection(tooEarly.get()).build());
         }
-        return proposer.propose(command, deadlineMs);
+        return proposer.propose(command, deadlineMs, lingerMs);
     }
 
     @Override

@@ -18,13 +18,14 @@ final class ProposalQueue {
     private final ArrayDeque<Proposal> leases = new ArrayDeque<>();
     private final ArrayDeque<Proposal> others = new ArrayDeque<>();
     private long bytes;
+    private long dueNanos;
 
     ProposalQueue(RaftLimits limits) {
         this.limits = limits;
     }
 
     /** False if the queue is full. */
-    boolean offer(Proposal proposal) {
+    boolean offer(Proposal proposal, long lingerUntilNanos) {
         if (proposal.command().hasSettleLeases()) {
             leases.add(proposal);
         } else if (size() < limits.queueCommandsMax() && bytes + proposal.sizeBytes() <= limits.queueBytesMax()) {
@@ -33,7 +34,17 @@ final class ProposalQueue {
             return false;
         }
         bytes += proposal.sizeBytes();
+        if (size() == 1 || lingerUntilNanos - dueNanos < 0) {
+            dueNanos = lingerUntilNanos;
+        }
         return true;
+    }
+
+    /** Whether a proposal may linger no longer, or the proposals fill an entry or half of the queue. */
+    boolean isDue(long nowNanos) {
+        return dueNanos - nowNanos <= 0
+                || size() >= Math.min(limits.entryCommandsMax(), limits.queueCommandsMax() / 2)
+                || bytes >= Math.min(limits.entryBytesMax(), limits.queueBytesMax() / 2);
     }
 
     /** Takes the next entry's proposals; expired ones go to {@code expired} instead. */

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * Packs concurrent commands into log entries.
  *
  * <p>Natural group commit: a command is sent at once while fewer than {@code entriesInFlightMax} entries are being
- * replicated; commands that arrive meanwhile share the next entry. So a single caller never waits for others, and many
- * callers share the cost of an entry.
+ * replicated; commands that arrive meanwhile share the next entry. So a single caller waits for others only if it asks
+ * to linger, and many callers share the cost of an entry.
  *
  * <p>Packing is done by the calling threads, one at a time: {@code wip} counts the requests to pack, and the thread
  * that raises it from zero packs until it is back at zero. Callers are completed on the executor.
@@ -59,6 +59,11 @@ public final class Proposer {
 
     /** As {@link io.meshkit.raft.Replica#propose}. */
     public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
+        return propose(command, deadlineMs, 0);
+    }
+
+    /** A command that lingers is sent with the next entry, or by the first {@link #sweep} after that time. */
+    public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs, long lingerMs) {
         int sizeBytes = command.getSerializedSize();
         // The records that another region's request has led to may be larger than any request.
         int bytesMax = command.hasReplicate() || command.hasBackfill()
@@ -81,7 +86,7 @@ public final class Proposer {
             if (closed) {
                 return CompletableFuture.failedFuture(Errors.noLeader("this node is shutting down", log.leader()));
             }
-            if (!queue.offer(proposal)) {
+            if (!queue.offer(proposal, Deadlines.after(nanoTime, lingerMs))) {
                 return CompletableFuture.failedFuture(
                         Errors.overloaded(queue.size() + " mutations are waiting for replication"));
             }
@@ -156,7 +161,9 @@ public final class Proposer {
             }
             if (readiness == EntryLog.Readiness.NOT_LEADER) {
                 refused = queue.removeAll();
-            } else if (readiness == EntryLog.Readiness.READY && inFlight.size() < limits.entriesInFlightMax()) {
+            } else if (readiness == EntryLog.Readiness.READY
+                    && inFlight.size() < limits.entriesInFlightMax()
+                    && queue.isDue(nanoTime.getAsLong())) {
                 entry = queue.nextEntry(nanoTime.getAsLong(), expired);
                 if (!entry.isEmpty()) {
                     inFlight.add(entry);

@@ -54,6 +54,55 @@ class ProposerTest {
     }
 
     @Test
+    void lingeringCommands_shareAnEntryWhenTheShortestLingerEnds_eachTime() {
+        for (int round = 0; round < 2; round++) {
+            linger("a", 300);
+            linger("b", 100);
+            linger("c", 300);
+            sweepAfter(99);
+            assertThat(log.entries).hasSize(round);
+
+            sweepAfter(1);
+            assertThat(log.principals(round)).containsExactly("a", "b", "c");
+            log.apply(round);
+        }
+    }
+
+    @Test
+    void ordinaryCommand_doesNotWaitForLingeringOnes() {
+        linger("a", 300);
+        proposeAll("b");
+        assertThat(log.principals(0)).containsExactly("a", "b");
+    }
+
+    @Test
+    void lingeringCommands_areSentWhenTheyFillAnEntry() {
+        List.of("a", "b", "c", "d").forEach(name -> linger(name, 300));
+        List.of("x", "y", "z").forEach(name -> linger(name.repeat(900), 300));
+        assertThat(log.sizes()).containsExactly(4, 2);
+    }
+
+    @Test
+    void lingeringCommand_isNotAppliedWhenTheLeaderStepsDown() {
+        CompletableFuture<CommandOutcome> outcome = proposer.propose(TestState.set("a"), 1000, 300);
+        log.readiness = EntryLog.Readiness.NOT_LEADER;
+
+        sweepAfter(1);
+
+        assertThat(failureOf(outcome).detail().getApplied()).isEqualTo(Applied.APPLIED_NO);
+        assertThat(log.entries).isEmpty();
+    }
+
+    private void linger(String principal, long ms) {
+        assertThat(proposer.propose(TestState.set(principal), 1000, ms)).isNotDone();
+    }
+
+    private void sweepAfter(long ms) {
+        nowNanos += TimeUnit.MILLISECONDS.toNanos(ms);
+        proposer.sweep(nowNanos);
+    }
+
+    @Test
     void entry_endsBeforeItWouldExceedItsBytes() {
         proposeAll("a", "b");
         String big = "x".repeat(900);
