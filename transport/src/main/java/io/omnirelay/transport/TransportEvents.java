@@ -13,6 +13,12 @@ public interface TransportEvents {
     /** A listener that counts nothing. */
     TransportEvents NONE = new TransportEvents() {};
 
+    /** The first bytes of a TLS handshake have arrived on a TCP port. The handshake may have to wait for its turn. */
+    default void handshakeStarted() {}
+
+    /** A handshake that was reported as started has succeeded or failed. */
+    default void handshakeEnded() {}
+
     /** TLS and ALPN are done. */
     default void connectionOpened(Protocol protocol, SocketAddress remote) {}
 

@@ -75,6 +75,16 @@ final class AdmissionSettings {
                             1L << 40,
                             "Bytes of large list responses that their callers have not received yet. Beyond that, an"
                                     + " identity gets only one at a time.")
+                    .whileRunning(),
+            number(
+                            "admission.registration-linger-ms",
+                            "ms",
+                            500,
+                            0,
+                            750,
+                            "While many TLS handshakes are pending, a registration on a new connection waits about"
+                                    + " this long, so that it can share a log entry with others.")
+                    .zero("no wait: a starting fleet needs more CPU time")
                     .whileRunning());
 
     static ServerConfig.Admission of(Effective values) {
@@ -85,6 +95,7 @@ final class AdmissionSettings {
                 (int) values.number("admission.calls-max"),
                 (int) values.number("admission.reserved-percent"),
                 (int) values.number("admission.lists-max"),
-                values.number("admission.response-bytes-max"));
+                values.number("admission.response-bytes-max"),
+                values.number("admission.registration-linger-ms"));
     }
 }

@@ -149,7 +149,8 @@ public record ServerConfig(
             int callsMax,
             int reservedPercent,
             int listsMax,
-            long responseBytesMax) {}
+            long responseBytesMax,
+            long registrationLingerMs) {}
 
     /**
      * How workloads and members get certificates.

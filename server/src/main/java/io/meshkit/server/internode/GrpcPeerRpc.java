@@ -39,6 +39,7 @@ import io.meshkit.server.members.MemberCalls;
 import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderCalls;
+import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.ChangeQuorumMembersResponse;
 import io.meshkit.v1.Command;
@@ -71,6 +72,10 @@ public final class GrpcPeerRpc
 
     private final MemberChannels channels;
     private final LongSupplier freeBytesMin;
+    private final ForwardBatches batches = new ForwardBatches((leader, request, timeoutMs) -> call(
+            stub(leader, timeoutMs),
+            (stub, observer) -> stub.withMaxInboundMessageSize(ForwardBatches.RESPONSE_BYTES_MAX)
+                    .forwardBatch(request, observer)));
 
     public GrpcPeerRpc(MemberChannels channels) {
         this(channels, () -> 0);
@@ -114,6 +119,19 @@ public final class GrpcPeerRpc
         ForwardRequest request =
                 ForwardRequest.newBuilder().setCommand(command).setTerm(term).build();
         return call(stub(leader, deadlineMs), (stub, observer) -> stub.forward(request, observer));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> forward(
+            NodeId leader, Command command, long term, long deadlineMs, long lingerMs) {
+        if (lingerMs == 0 || command.getSerializedSize() > ForwardBatches.COMMAND_BYTES_MAX) {
+            return forward(leader, command, term, deadlineMs);
+        }
+        Deadline deadline = Deadline.inMs(deadlineMs);
+        return batches.forward(leader, command, term, deadlineMs, lingerMs)
+                .exceptionallyCompose(failure -> isUnknownThere(failure)
+                        ? forward(leader, command, term, deadline.remainingMs())
+                        : CompletableFuture.failedFuture(failure));
     }
 
     @Override

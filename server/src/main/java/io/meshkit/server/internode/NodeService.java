@@ -10,6 +10,9 @@ import io.meshkit.internal.v1.CheckpointPart;
 import io.meshkit.internal.v1.CurrentTermRequest;
 import io.meshkit.internal.v1.CurrentTermResponse;
 import io.meshkit.internal.v1.FetchCheckpointRequest;
+import io.meshkit.internal.v1.ForwardBatchRequest;
+import io.meshkit.internal.v1.ForwardBatchResponse;
+import io.meshkit.internal.v1.ForwardBatchResponse.Result;
 import io.meshkit.internal.v1.ForwardRequest;
 import io.meshkit.internal.v1.LeaderLossRequest;
 import io.meshkit.internal.v1.LeaderLossResponse;
@@ -65,23 +68,47 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void forward(ForwardRequest request, StreamObserver<CommandOutcome> observer) {
-        complete(observer, Function.identity(), () -> {
-            Deadline deadline = Deadline.ofCall(TIMEOUT_MS);
-            if (Context.current().isCancelled() || deadline.passed()) {
-                // The sender has given up the call, and may have reported that to its own caller.
-                throw notLeading("the call had ended before it was read");
+        complete(observer, Function.identity(), () -> propose(request.getCommand(), request.getTerm(), TIMEOUT_MS, 0));
+    }
+
+    @Override
+    public void forwardBatch(ForwardBatchRequest request, StreamObserver<ForwardBatchResponse> observer) {
+        complete(observer, ForwardBatchResponse.Builder::build, () -> {
+            var response = CompletableFuture.completedFuture(ForwardBatchResponse.newBuilder());
+            for (ForwardBatchRequest.Item item : request.getItemsList()) {
+                response = response.thenCombine(
+                        resultOf(item, request.getTerm()), ForwardBatchResponse.Builder::addResults);
             }
-            if (!replica.isLeader() || replica.currentTerm() != request.getTerm()) {
-                throw notLeading("this node does not lead in term " + request.getTerm());
-            }
-            if (!isForwardable(request.getCommand())) {
-                throw RegistryException.of(
-                        ErrorCode.FORBIDDEN,
-                        "a member forwards only what clients have asked it for",
-                        "its software differs from this node's, or something poses as a member");
-            }
-            return log.propose(request.getCommand(), deadline.remainingMs());
+            return response;
         });
+    }
+
+    private CompletableFuture<Result> resultOf(ForwardBatchRequest.Item item, long term) {
+        return start(() ->
+                        propose(item.getCommand(), term, Math.min(item.getTimeoutMs(), TIMEOUT_MS), item.getLingerMs()))
+                .handle((outcome, failure) -> failure == null
+                        ? Result.newBuilder().setOutcome(outcome).build()
+                        : Result.newBuilder()
+                                .setError(Waits.asRegistryException(failure).detail())
+                                .build());
+    }
+
+    private CompletableFuture<CommandOutcome> propose(Command command, long term, long timeoutMs, long lingerMs) {
+        Deadline deadline = Deadline.ofCall(timeoutMs);
+        if (Context.current().isCancelled() || deadline.passed()) {
+            // The sender has given up the call, and may have reported that to its own caller.
+            throw notLeading("the call had ended before it was read");
+        }
+        if (!replica.isLeader() || replica.currentTerm() != term) {
+            throw notLeading("this node does not lead in term " + term);
+        }
+        if (!isForwardable(command)) {
+            throw RegistryException.of(
+                    ErrorCode.FORBIDDEN,
+                    "a member forwards only what clients have asked it for",
+                    "its software differs from this node's, or something poses as a member");
+        }
+        return log.propose(command, deadline.remainingMs(), lingerMs);
     }
 
     /** Only clients' commands, and what a member records about itself and its callers; never what only the leader may decide. */
@@ -157,14 +184,7 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
             StreamObserver<R> observer, Function<T, R> response, Supplier<CompletableFuture<T>> call) {
         // With a cancel handler, answering a member that has gone is no error.
         ((ServerCallStreamObserver<R>) observer).setOnCancelHandler(() -> {});
-        CompletableFuture<T> answer;
-        try {
-            answer = call.get();
-        } catch (RuntimeException e) {
-            observer.onError(Errors.toGrpc(Waits.asRegistryException(e)));
-            return;
-        }
-        answer.whenComplete((value, failure) -> {
+        start(call).whenComplete((value, failure) -> {
             if (failure != null) {
                 observer.onError(Errors.toGrpc(Waits.asRegistryException(failure)));
             } else {
@@ -172,5 +192,13 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
                 observer.onCompleted();
             }
         });
+    }
+
+    private static <T> CompletableFuture<T> start(Supplier<CompletableFuture<T>> call) {
+        try {
+            return call.get();
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 }

@@ -23,6 +23,10 @@ final class CallFamilies {
             gauge("meshkit_admission_lists_waiting", "Lists that are waiting for their turn."),
             gauge("meshkit_admission_mutations_waiting", "Mutations that are waiting for their turn."),
             gauge("meshkit_admission_tasks_waiting", "Steps of calls and TLS handshakes that are waiting for the CPU."),
+            gauge("meshkit_admission_handshakes_pending", "TLS handshakes over TCP that are waiting or in flight."),
+            counter(
+                    "meshkit_admission_registrations_lingered_total",
+                    "Registrations that were allowed to wait for others during a burst of connections."),
             gauge("meshkit_admission_identities", "Identities that admission control tracks."),
             counter(
                             "meshkit_admission_refused_total",

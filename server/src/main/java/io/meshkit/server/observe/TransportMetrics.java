@@ -19,6 +19,7 @@ public final class TransportMetrics implements TransportEvents {
     private static final Logger LOG = LoggerFactory.getLogger(TransportMetrics.class);
 
     private final MetricRegistry registry;
+    private final TransportEvents connections;
     private final AtomicLong lastLoggedSecond = new AtomicLong(-1);
     private final ConcurrentHashMap<Kind, Counters> byKind = new ConcurrentHashMap<>();
 
@@ -26,18 +27,32 @@ public final class TransportMetrics implements TransportEvents {
 
     private record Counters(Counter requests, Counter requestBytes, Counter responseBytes) {}
 
-    public TransportMetrics(MetricRegistry registry) {
+    /** @param connections is also notified of handshakes, and of connections that open and close */
+    public TransportMetrics(MetricRegistry registry, TransportEvents connections) {
         this.registry = registry;
+        this.connections = connections;
+    }
+
+    @Override
+    public void handshakeStarted() {
+        connections.handshakeStarted();
+    }
+
+    @Override
+    public void handshakeEnded() {
+        connections.handshakeEnded();
     }
 
     @Override
     public void connectionOpened(Protocol protocol, SocketAddress remote) {
+        connections.connectionOpened(protocol, remote);
         registry.counter("omnirelay_connections_opened_total{protocol=\"" + protocol.label() + "\"}")
                 .inc();
     }
 
     @Override
     public void connectionClosed(Protocol protocol, SocketAddress remote) {
+        connections.connectionClosed(protocol, remote);
         registry.counter("omnirelay_connections_closed_total{protocol=\"" + protocol.label() + "\"}")
                 .inc();
     }

@@ -11,6 +11,7 @@ import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Denials;
 import io.meshkit.server.access.Principal;
+import io.meshkit.server.admission.ConnectionBurst;
 import io.meshkit.server.admission.MutationQueue;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.LeaderProposals;
@@ -106,11 +107,15 @@ public final class Mutations {
         try (MutationQueue.Turn turn = queue.join(principal.name())) {
             if (!turn.isWaiting() || !isRepeated(request, principal)) {
                 Waits.await(turn.started(deadline.remainingMs()), deadline);
-                return run(verb, request, principal, deadline, proposals::submit);
+                return run(verb, request, principal, deadline, this::submit);
             }
         }
         // A caller whose retries were refused would not learn the outcome, such as a lease that it must keep alive.
         return run(verb, request, principal, deadline, this::earlierOutcome);
+    }
+
+    private CommandOutcome submit(Command command, Deadline deadline) {
+        return proposals.submit(command, deadline, ConnectionBurst.lingerMs(command, deadline.remainingMs()));
     }
 
     private boolean isRepeated(Message request, Principal principal) {

@@ -16,6 +16,7 @@ import io.meshkit.server.access.TokenUses;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.AdmissionLimits;
+import io.meshkit.server.admission.ConnectionBurst;
 import io.meshkit.server.admission.ListInterceptor;
 import io.meshkit.server.admission.ListLimits;
 import io.meshkit.server.admission.ListQueue;
@@ -171,6 +172,10 @@ public final class ClientService {
                 live.value("admission", now -> AdmissionLimits.of(now.admission())), System::nanoTime, node.metrics());
         ListQueue lists = new ListQueue(
                 live.value("lists", now -> ListLimits.of(now.admission())), System::nanoTime, node.metrics());
+        ConnectionBurst burst = new ConnectionBurst(
+                node.liveNumber(
+                        "linger of registrations", now -> now.admission().registrationLingerMs()),
+                node.metrics());
         DiscoveryParts discovery = DiscoveryParts.start(node, clients, answers.barrier());
         LeaseVerbs leases = leaseVerbs(others);
         NodeVerbs nodeVerbs = nodeVerbs(others, leases, reads, admission, discovery.statuses());
@@ -221,9 +226,10 @@ public final class ClientService {
                                                 now -> now.limits().slowRequestMs())),
                                 List.of(
                                         new AdmissionInterceptor(admission, Contract.scopes()),
-                                        new ListInterceptor(lists)),
+                                        new ListInterceptor(lists),
+                                        burst),
                                 routes(authenticator, discovery),
-                                new TransportMetrics(node.metrics()),
+                                new TransportMetrics(node.metrics(), burst),
                                 clients.priorities()));
         node.closing().add("serving status", endpoints.watchServing(answers, clock, config));
         node.closing().add("watches", clients.hub());

@@ -7,7 +7,9 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Value;
+import io.grpc.BindableService;
 import io.grpc.Context;
+import io.grpc.stub.StreamObserver;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
@@ -54,6 +56,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -89,6 +92,19 @@ class PeerCallsTest {
     }
 
     private void startServer() throws Exception {
+        startServer(new LeaseNodeService(new LeaseAnswers(
+                SERVER,
+                new Lessor(
+                        LeaseSettings::defaults,
+                        new ReplicaLeaseLog(replica),
+                        NodeClock.system(),
+                        System::nanoTime,
+                        new LeaseMetrics(new MetricRegistry())),
+                leases -> {})));
+    }
+
+    /** @param service replaces the node's own service of that name */
+    private void startServer(BindableService service) throws Exception {
         ServerConfig config = config(0);
         Files.createDirectories(config.dataDirectory());
         server = NodePorts.open(
@@ -97,15 +113,7 @@ class PeerCallsTest {
                 standing(config),
                 replica,
                 disk,
-                List.of(new LeaseNodeService(new LeaseAnswers(
-                        SERVER,
-                        new Lessor(
-                                LeaseSettings::defaults,
-                                new ReplicaLeaseLog(replica),
-                                NodeClock.system(),
-                                System::nanoTime,
-                                new LeaseMetrics(new MetricRegistry())),
-                        leases -> {}))),
+                List.of(service),
                 executor);
     }
 
@@ -132,6 +140,47 @@ class PeerCallsTest {
     @Test
     void forward_toTheLeaderInItsTerm_isApplied() throws Exception {
         assertThat(get(calls.forward(SERVER, Peers.register("p1"), 1, 5_000)).getRevision())
+                .isEqualTo(1);
+    }
+
+    @Test
+    void forward_inABatch_answersEachCommandOnItsOwn() throws Exception {
+        // Only a full batch is sent before the test gives up.
+        long lingerMs = 600_000;
+        Command notForwardable = Commands.ofSystem(SeedAccessRequest.getDefaultInstance(), "meshkit:upkeep");
+        CompletableFuture<CommandOutcome> forbidden = calls.forward(SERVER, notForwardable, 1, 10_000, lingerMs);
+        CompletableFuture<CommandOutcome> expired = calls.forward(SERVER, Peers.register("late"), 1, 0, lingerMs);
+        List<CompletableFuture<CommandOutcome>> others = IntStream.range(2, ForwardBatches.COMMANDS_MAX)
+                .mapToObj(i -> calls.forward(SERVER, Peers.register("p" + i), 1, 10_000, lingerMs))
+                .toList();
+
+        assertThat(failure(forbidden)).isEqualTo(ErrorCode.FORBIDDEN);
+        assertThat(failure(expired)).isEqualTo(ErrorCode.NO_LEADER);
+        for (int i = 0; i < others.size(); i++) {
+            assertThat(get(others.get(i)).getRevision()).isEqualTo(i + 1);
+        }
+        assertThat(replica.lastLingerMs).isPositive();
+    }
+
+    @Test
+    void forward_inABatchOfAnotherTerm_isNotAppended() throws Exception {
+        assertThat(failure(calls.forward(SERVER, Peers.register("p1"), 7, 5_000, 1)))
+                .isEqualTo(ErrorCode.NO_LEADER);
+        assertThat(replica.index()).isZero();
+    }
+
+    @Test
+    void forward_toALeaderThatKnowsNoBatches_sendsTheCommandAlone() throws Exception {
+        server.close();
+        startServer(new NodeServiceGrpc.NodeServiceImplBase() {
+            @Override
+            public void forward(ForwardRequest request, StreamObserver<CommandOutcome> observer) {
+                observer.onNext(replica.apply(request.getCommand()));
+                observer.onCompleted();
+            }
+        });
+
+        assertThat(get(calls.forward(SERVER, Peers.register("p1"), 1, 5_000, 1)).getRevision())
                 .isEqualTo(1);
     }
 

@@ -42,6 +42,7 @@ public final class FakeReplica implements Replica {
     public static final NodeId OTHER = new NodeId("node-2");
 
     public final AtomicInteger readIndexCalls = new AtomicInteger();
+    public volatile long lastLingerMs;
 
     /** What the next proposals fail with, in order. */
     final List<RegistryException> proposalFailures = new ArrayList<>();
@@ -156,6 +157,12 @@ public final class FakeReplica implements Replica {
         return isLeader()
                 ? CompletableFuture.completedFuture(apply(command))
                 : CompletableFuture.failedFuture(failure(ErrorCode.NO_LEADER));
+    }
+
+    @Override
+    public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs, long lingerMs) {
+        lastLingerMs = lingerMs;
+        return propose(command, deadlineMs);
     }
 
     public static RegistryException failure(ErrorCode code) {

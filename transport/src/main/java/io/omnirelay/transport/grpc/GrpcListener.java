@@ -103,7 +103,7 @@ public final class GrpcListener {
         Set<Channel> open = ConcurrentHashMap.newKeySet();
         CallScheduler scheduler = CallScheduler.of(executor);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
-                .protocolNegotiator(new TlsNegotiator(tls, limits, scheduler::forHandshake))
+                .protocolNegotiator(new TlsNegotiator(tls, limits, events, scheduler::forHandshake))
                 // Only the lookup of the method, and the cancellation of a call's context, run on the I/O thread.
                 .directExecutor()
                 .callExecutor(new ServerCallExecutorSupplier() {

@@ -17,6 +17,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.netty.util.AsciiString;
+import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.internal.HandshakeQueue;
 import java.time.Duration;
@@ -37,10 +38,10 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
     private final HandshakeQueue queue;
 
     /** @param executors one for each handshake, which checks certificates and signs instead of the I/O thread */
-    TlsNegotiator(SslContext tls, TransportLimits limits, Supplier<Executor> executors) {
+    TlsNegotiator(SslContext tls, TransportLimits limits, TransportEvents events, Supplier<Executor> executors) {
         this.tls = tls;
         this.timeout = limits.handshakeTimeout();
-        this.queue = new HandshakeQueue(limits.handshakesPerAddress());
+        this.queue = new HandshakeQueue(limits.handshakesPerAddress(), events);
         this.executors = executors;
     }
 

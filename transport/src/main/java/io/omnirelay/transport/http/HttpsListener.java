@@ -52,7 +52,7 @@ public final class HttpsListener {
             AltSvc altSvc)
             throws BindFailedException {
         Set<Channel> connections = ConcurrentHashMap.newKeySet();
-        HandshakeQueue handshakes = new HandshakeQueue(limits.handshakesPerAddress());
+        HandshakeQueue handshakes = new HandshakeQueue(limits.handshakesPerAddress(), events);
         ServerBootstrap bootstrap = new ServerBootstrap()
                 .group(loops.acceptors(), loops.workers())
                 .channel(loops.channelType())

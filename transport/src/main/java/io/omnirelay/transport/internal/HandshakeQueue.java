@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.Future;
+import io.omnirelay.transport.TransportEvents;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -53,11 +54,13 @@ public final class HandshakeQueue {
     static final Duration ESTABLISHED_AFTER = Duration.ofSeconds(20);
 
     private final int initialLimit;
+    private final TransportEvents events;
     private final Map<InetAddress, Host> hosts = new HashMap<>();
 
     /** @param initialLimit the limit of an address that has few established connections */
-    public HandshakeQueue(int initialLimit) {
+    public HandshakeQueue(int initialLimit, TransportEvents events) {
         this.initialLimit = initialLimit;
+        this.events = events;
     }
 
     private final class Host {
@@ -157,6 +160,7 @@ public final class HandshakeQueue {
         }
 
         void finish() {
+            events.handshakeEnded();
             if (handshake.isSuccess()) {
                 Future<?> timer =
                         gate.executor().schedule(this::establish, ESTABLISHED_AFTER.toMillis(), TimeUnit.MILLISECONDS);
@@ -186,6 +190,7 @@ public final class HandshakeQueue {
                 ctx.close();
             } else if (!joined) {
                 joined = true;
+                events.handshakeStarted();
                 Turn turn = new Turn(ctx, handshake);
                 if (join(turn)) {
                     turn.start();

@@ -6,6 +6,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.omnirelay.transport.TransportEvents;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.channels.ClosedChannelException;
@@ -23,7 +24,18 @@ class HandshakeQueueTest {
     private static final String HOST = "192.0.2.1";
     private static final int HELLO_BYTES = 300;
 
-    private final HandshakeQueue queue = new HandshakeQueue(INITIAL_LIMIT);
+    private int pending;
+    private final HandshakeQueue queue = new HandshakeQueue(INITIAL_LIMIT, new TransportEvents() {
+        @Override
+        public void handshakeStarted() {
+            pending++;
+        }
+
+        @Override
+        public void handshakeEnded() {
+            pending--;
+        }
+    });
 
     private final class Connection extends EmbeddedChannel {
         private final String host;
@@ -193,5 +205,20 @@ class HandshakeQueueTest {
         assertThat(queue.addresses()).isOne();
         established.forEach(Connection::finishAndReleaseAll);
         assertThat(queue.addresses()).isZero();
+    }
+
+    @Test
+    void handshakes_areReportedFromTheirFirstBytesUntilTheySucceedOrFail() {
+        new Connection(HOST).close().syncUninterruptibly();
+        List<Connection> all = connect(INITIAL_LIMIT + 2);
+        all.get(0).stall();
+        all.get(all.size() - 1).receive(HELLO_BYTES);
+        assertThat(pending).isEqualTo(all.size());
+
+        all.get(0).handshake.trySuccess();
+        assertThat(pending).isEqualTo(all.size() - 1);
+
+        all.forEach(Connection::close);
+        assertThat(pending).isZero();
     }
 }

@@ -15,6 +15,12 @@ public interface LeaderCalls {
     /** @param term the term in which the member is believed to lead; in any other term it refuses */
     CompletableFuture<CommandOutcome> forward(NodeId leader, Command command, long term, long deadlineMs);
 
+    /** @param lingerMs how long the command may wait for others, with which it can share a call and a log entry */
+    default CompletableFuture<CommandOutcome> forward(
+            NodeId leader, Command command, long term, long deadlineMs, long lingerMs) {
+        return forward(leader, command, term, deadlineMs);
+    }
+
     /**
      * A log index with this guarantee: a node that has applied it sees every mutation acknowledged before this call.
      */

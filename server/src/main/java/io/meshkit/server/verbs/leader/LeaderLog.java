@@ -26,8 +26,13 @@ public record LeaderLog(Replica replica, DiskGate disk, Runnable regionGate) {
      * @throws io.meshkit.api.RegistryException OVERLOADED if the command adds something and there is no room for it
      */
     public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
+        return propose(command, deadlineMs, 0);
+    }
+
+    /** @param lingerMs as in {@link Replica#propose(Command, long, long)} */
+    public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs, long lingerMs) {
         disk.check(command);
         regionGate.run();
-        return CallTrace.current().proposing(command, () -> replica.propose(command, deadlineMs));
+        return CallTrace.current().proposing(command, () -> replica.propose(command, deadlineMs, lingerMs));
     }
 }

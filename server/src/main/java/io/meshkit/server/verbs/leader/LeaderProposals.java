@@ -22,12 +22,19 @@ public final class LeaderProposals {
 
     /** @throws io.meshkit.api.RegistryException if there is no outcome; says why */
     public CommandOutcome submit(Command command, Deadline deadline) {
+        return submit(command, deadline, 0);
+    }
+
+    /** @param lingerMs how long the command may wait for others, over all attempts */
+    public CommandOutcome submit(Command command, Deadline deadline, long lingerMs) {
+        Deadline linger = Deadline.inMs(lingerMs);
         return retry.run(deadline, attempt -> {
             long ms = Math.max(1, deadline.remainingMs());
             if (!attempt.leader().equals(replica.self())) {
-                return attempt.await(leaderCalls.forward(attempt.leader(), command, attempt.term(), ms));
+                return attempt.await(
+                        leaderCalls.forward(attempt.leader(), command, attempt.term(), ms, linger.remainingMs()));
             }
-            return Waits.await(log.propose(command, ms), deadline);
+            return Waits.await(log.propose(command, ms, linger.remainingMs()), deadline);
         });
     }
 }

@@ -1,0 +1,122 @@
+package io.meshkit.server.internode;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.ForwardBatchRequest;
+import io.meshkit.internal.v1.ForwardBatchResponse;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.v1.Command;
+import io.meshkit.v1.CommandOutcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
+
+/**
+ * Forwards commands that may linger to the leader in one call. A command spends up to a third of that time here, and
+ * the rest on the leader, where the batches of all followers meet. A batch never waits for the answer to another one.
+ * Thread: any number.
+ */
+final class ForwardBatches {
+    /** Larger batches would save little. */
+    static final int COMMANDS_MAX = 32;
+
+    /** A larger command must be forwarded alone. */
+    static final int COMMAND_BYTES_MAX = 16 << 10;
+
+    /** Each outcome may be as large as if its command had been forwarded alone. */
+    static final int RESPONSE_BYTES_MAX = COMMANDS_MAX * NodeService.MESSAGE_BYTES_MAX;
+
+    @FunctionalInterface
+    interface Leader {
+        CompletableFuture<ForwardBatchResponse> forward(NodeId leader, ForwardBatchRequest request, long timeoutMs);
+    }
+
+    private record Target(NodeId leader, long term) {}
+
+    private record Waiting(Command command, long deadlineAtMs, long lingerUntilMs) {}
+
+    private static final class Batch {
+        final List<Waiting> commands = new ArrayList<>();
+        final CompletableFuture<ForwardBatchResponse> response = new CompletableFuture<>();
+        long sendAtMs = Long.MAX_VALUE;
+    }
+
+    private final Leader calls;
+    private final LongSupplier monotonicMs;
+    private final LongFunction<Executor> afterMs;
+    private final Map<Target, Batch> open = new HashMap<>();
+
+    ForwardBatches(Leader calls) {
+        this(
+                calls,
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()),
+                ms -> CompletableFuture.delayedExecutor(ms, TimeUnit.MILLISECONDS, Thread::startVirtualThread));
+    }
+
+    ForwardBatches(Leader calls, LongSupplier monotonicMs, LongFunction<Executor> afterMs) {
+        this.calls = calls;
+        this.monotonicMs = monotonicMs;
+        this.afterMs = afterMs;
+    }
+
+    synchronized CompletableFuture<CommandOutcome> forward(
+            NodeId leader, Command command, long term, long deadlineMs, long lingerMs) {
+        long now = monotonicMs.getAsLong();
+        Target target = new Target(leader, term);
+        Batch batch = open.computeIfAbsent(target, unused -> new Batch());
+        int index = batch.commands.size();
+        batch.commands.add(new Waiting(command, now + deadlineMs, now + lingerMs));
+        long waitMs = lingerMs / 3;
+        if (batch.commands.size() == COMMANDS_MAX) {
+            open.remove(target);
+            afterMs.apply(0).execute(() -> send(target, batch));
+        } else if (now + waitMs < batch.sendAtMs) {
+            batch.sendAtMs = now + waitMs;
+            afterMs.apply(waitMs).execute(() -> sendIfOpen(target, batch));
+        }
+        return batch.response.thenApply(response -> outcome(response.getResults(index)));
+    }
+
+    private void sendIfOpen(Target target, Batch batch) {
+        synchronized (this) {
+            if (!open.remove(target, batch)) {
+                return;
+            }
+        }
+        send(target, batch);
+    }
+
+    private void send(Target target, Batch batch) {
+        long now = monotonicMs.getAsLong();
+        ForwardBatchRequest.Builder request = ForwardBatchRequest.newBuilder().setTerm(target.term());
+        long timeoutMs = 0;
+        for (Waiting waiting : batch.commands) {
+            long leftMs = Math.max(0, waiting.deadlineAtMs() - now);
+            timeoutMs = Math.max(timeoutMs, leftMs);
+            request.addItems(ForwardBatchRequest.Item.newBuilder()
+                    .setCommand(waiting.command())
+                    .setTimeoutMs(leftMs)
+                    .setLingerMs(Math.max(0, waiting.lingerUntilMs() - now)));
+        }
+        var unused = calls.forward(target.leader(), request.build(), timeoutMs).whenComplete((response, failure) -> {
+            if (failure == null) {
+                batch.response.complete(response);
+            } else {
+                batch.response.completeExceptionally(Waits.asRegistryException(failure));
+            }
+        });
+    }
+
+    private static CommandOutcome outcome(ForwardBatchResponse.Result result) {
+        if (result.hasError()) {
+            throw new RegistryException(result.getError());
+        }
+        return result.getOutcome();
+    }
+}
