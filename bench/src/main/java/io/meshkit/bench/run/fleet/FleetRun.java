@@ -7,7 +7,6 @@ import io.meshkit.bench.systems.Instance;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.HdrHistogram.Histogram;
@@ -16,6 +15,8 @@ import org.jspecify.annotations.Nullable;
 /** Takes a fleet through its phases on one system, which must be serving. It leaves the system's leader killed. */
 public final class FleetRun {
     private static final Duration START_LIMIT = Duration.ofMinutes(5);
+    private static final Duration WARM_UP_LIMIT = Duration.ofMinutes(1);
+    private static final int WARM_UP_INSTANCES_MAX = 3_000;
     private static final Duration BETWEEN_REGISTRATIONS = Duration.ofMillis(200);
 
     /** Lets the watchers receive the last registration before the phase ends. */
@@ -60,10 +61,7 @@ public final class FleetRun {
 
     /** Runs the phases, or only the first if some instances have not registered within its limit. */
     public void run() throws IOException, InterruptedException {
-        List<Instance> instances = IntStream.range(0, size.instances())
-                .mapToObj(system.instances())
-                .toList();
-        try (Fleet fleet = new Fleet(instances, Instance.TTL)) {
+        try (Fleet fleet = fleetOn(system, size.instances())) {
             measure("start", fleet, () -> unregistered = fleet.start(START_LIMIT));
             if (unregistered > 0) {
                 return;
@@ -76,6 +74,18 @@ public final class FleetRun {
                 Thread.sleep(size.window());
             });
         }
+    }
+
+    /** Starts a fleet without measuring it, so that this JVM compiles the system's client. */
+    public static void warmUp(Contender system, Size size) throws IOException, InterruptedException {
+        try (Fleet fleet = fleetOn(system, Math.min(size.instances(), WARM_UP_INSTANCES_MAX))) {
+            fleet.start(WARM_UP_LIMIT);
+        }
+    }
+
+    private static Fleet fleetOn(Contender system, int instances) throws IOException {
+        return new Fleet(
+                IntStream.range(0, instances).mapToObj(system.instances()).toList(), Instance.TTL);
     }
 
     private void churn(Fleet fleet) throws InterruptedException {

@@ -77,7 +77,7 @@ public final class SideBySide {
         Map<Contenders, Contender> systems = new LinkedHashMap<>();
         try {
             for (int i = 0; i < wanted.size(); i++) {
-                Contender system = make(wanted.get(i), basePort + i * PORTS_PER_SYSTEM);
+                Contender system = make(wanted.get(i), data, basePort + i * PORTS_PER_SYSTEM);
                 if (system != null) {
                     systems.put(wanted.get(i), system);
                 }
@@ -103,10 +103,10 @@ public final class SideBySide {
         }
     }
 
-    private @Nullable Contender make(Contenders which, int port) throws IOException, InterruptedException {
+    private @Nullable Contender make(Contenders which, Path parent, int port) throws IOException, InterruptedException {
         try {
             progress.say("%s: setting up", which.label());
-            return which.make(Files.createDirectories(data.resolve(which.label())), port);
+            return which.make(Files.createDirectories(parent.resolve(which.label())), port);
         } catch (Contenders.NotInstalledException e) {
             progress.say("SKIPPED %s: %s. Install it: %s", which.label(), String.valueOf(e.getMessage()), e.remedy());
             return null;
@@ -178,15 +178,14 @@ public final class SideBySide {
             system.stop();
         }
         Timings timings = new Timings(dataset);
+        for (Contenders which : systems.keySet()) {
+            warmUpClient(which, timings);
+        }
         for (Map.Entry<Contenders, Contender> entry : systems.entrySet()) {
             String name = entry.getKey().label();
             Contender system = entry.getValue();
             progress.say("%s: starting for a fleet of %,d", name, fleet.instances());
-            system.start();
-            timings.awaitServing(system);
-            for (String node : system.nodes()) {
-                timings.awaitMember(system, node);
-            }
+            startAllNodes(system, timings);
             results.describe(name, system.description());
             new FleetRun(name, system, nodesOf(system), () -> timings.leader(system), fleet, phase -> {
                         results.add(phase);
@@ -195,6 +194,28 @@ public final class SideBySide {
                     })
                     .run();
             system.stop();
+        }
+    }
+
+    /**
+     * Without this, the first system would share the machine with the compilation of the client. The warm-up has its
+     * own nodes, so that the measured ones are still new.
+     */
+    private void warmUpClient(Contenders which, Timings timings) throws IOException, InterruptedException {
+        progress.say("%s: warming up the client", which.label());
+        try (Contender spare = make(which, data.resolve("warm-up"), basePort)) {
+            if (spare != null) {
+                startAllNodes(spare, timings);
+                FleetRun.warmUp(spare, fleet);
+            }
+        }
+    }
+
+    private static void startAllNodes(Contender system, Timings timings) throws IOException, InterruptedException {
+        system.start();
+        timings.awaitServing(system);
+        for (String node : system.nodes()) {
+            timings.awaitMember(system, node);
         }
     }
 
