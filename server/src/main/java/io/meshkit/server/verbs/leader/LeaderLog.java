@@ -21,15 +21,10 @@ public record LeaderLog(Replica replica, DiskGate disk, Runnable regionGate) {
     }
 
     /**
-     * Like {@link Replica#propose}.
+     * Like {@link Replica#propose(Command, long, long)}.
      *
      * @throws io.meshkit.api.RegistryException OVERLOADED if the command adds something and there is no room for it
      */
-    public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs) {
-        return propose(command, deadlineMs, 0);
-    }
-
-    /** @param lingerMs as in {@link Replica#propose(Command, long, long)} */
     public CompletableFuture<CommandOutcome> propose(Command command, long deadlineMs, long lingerMs) {
         disk.check(command);
         regionGate.run();
