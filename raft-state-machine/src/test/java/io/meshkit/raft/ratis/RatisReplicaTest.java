@@ -141,6 +141,21 @@ class RatisReplicaTest {
     }
 
     @Test
+    void lingeringMutation_sharesTheEntryOfTheNextMutation() throws Exception {
+        quorum.put("a");
+        RatisReplica leader = quorum.leader();
+        long before = leader.status().logEndIndex();
+
+        CompletableFuture<CommandOutcome> lingering = leader.propose(TestState.set("b"), DEADLINE_MS, DEADLINE_MS);
+        assertThat(quorum.read(leader, "a")).isEqualTo(1);
+        quorum.put("c");
+
+        assertThat(lingering.get(DEADLINE_MS, TimeUnit.MILLISECONDS).hasRejection())
+                .isFalse();
+        assertThat(leader.status().logEndIndex()).isEqualTo(before + 1);
+    }
+
+    @Test
     void follower_refusesMutationsAndBarriersAndNamesTheLeader() {
         RatisReplica follower = quorum.follower();
         Await.until(

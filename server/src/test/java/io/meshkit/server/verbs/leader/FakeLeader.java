@@ -10,7 +10,8 @@ import java.util.concurrent.CompletableFuture;
 
 /** The other node, that leads: keeps what it is asked until the test answers. */
 public final class FakeLeader implements LeaderCalls {
-    public record Forwarded(NodeId leader, Command command, long term, CompletableFuture<CommandOutcome> answer) {}
+    public record Forwarded(
+            NodeId leader, Command command, long term, long lingerMs, CompletableFuture<CommandOutcome> answer) {}
 
     public record Asked(NodeId leader, CompletableFuture<Long> answer) {}
 
@@ -18,9 +19,14 @@ public final class FakeLeader implements LeaderCalls {
     public final List<Asked> asked = new ArrayList<>();
 
     @Override
+    public CompletableFuture<CommandOutcome> forward(NodeId leader, Command command, long term, long deadlineMs) {
+        return forward(leader, command, term, deadlineMs, 0);
+    }
+
+    @Override
     public synchronized CompletableFuture<CommandOutcome> forward(
-            NodeId leader, Command command, long term, long deadlineMs) {
-        Forwarded call = new Forwarded(leader, command, term, new CompletableFuture<>());
+            NodeId leader, Command command, long term, long deadlineMs, long lingerMs) {
+        Forwarded call = new Forwarded(leader, command, term, lingerMs, new CompletableFuture<>());
         forwarded.add(call);
         notifyAll();
         return call.answer();
