@@ -29,7 +29,7 @@ import java.util.List;
  * @param other another member
  */
 record TrainingCalls(ClientContext context, String recorded, String other, Duration limit) {
-    static final int ROUNDS = Training.CALLS_TO_COMPILE / 2 + 4;
+    private static final int ROUNDS = Training.CALLS_TO_COMPILE / 2 + 4;
     private static final int HAND_OVERS_MAX = 5;
     private static final String NAMESPACE = "training";
     private static final MutationOptions PLAIN = MutationOptions.getDefaultInstance();
