@@ -225,11 +225,15 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
 
     @Override
     public void close(Status status, Metadata trailers) {
+        // A call that has waited in a queue may be in the old generation. A reference from there would keep a large
+        // response from being collected long after the call has ended.
+        ByteString response = payload;
+        payload = null;
         if (closed.get()) {
             // Past its deadline, or its caller has gone: the service has only not noticed yet.
             return;
         }
-        if (status.isOk() && payload == null) {
+        if (status.isOk() && response == null) {
             violated("Completed without a response");
             return;
         }
@@ -241,12 +245,13 @@ final class InnerCall<Q, R> extends ServerCall<Q, R> implements Runnable {
         }
         SessionAnswer.Builder answer =
                 answer(id(), status, trailers).toBuilder().addAllHeaders(headers);
-        if (status.isOk() && payload != null) {
-            answer.setPayload(payload);
+        if (status.isOk() && response != null) {
+            answer.setPayload(response);
         }
-        answered(answer.build(), status);
+        SessionAnswer built = answer.build();
+        answered(built, status);
         context.cancel(null);
-        ended();
+        session.completeWhenSent(built, this::ended);
     }
 
     private void violated(String what) {

@@ -38,6 +38,9 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     /** Of the queue of answers, before no more frames are read. */
     private static final long UNSENT_BYTES_MAX = 4 << 20;
 
+    /** A call with a smaller response completes without waiting for the writer. */
+    private static final int LARGE_ANSWER_BYTES = 64 << 10;
+
     /** Bytes of answers that go into one frame with others. */
     private static final int FRAME_BYTES = 256 << 10;
 
@@ -62,6 +65,9 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
 
     private final Map<Long, InnerCall<?, ?>> calls = new HashMap<>();
     private final Deque<SessionAnswer> unsent = new ArrayDeque<>();
+    /** The completions of the large answers in {@link #unsent}, by the id of the call. */
+    private final Map<Long, Runnable> completions = new HashMap<>();
+
     private long unsentBytes;
     private long lastId;
     private long framesRead;
@@ -304,6 +310,36 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         write();
     }
 
+    /**
+     * Delays the completion of a call while its large answer is in the queue. A service counts a response as in flight
+     * until then, so a caller that does not read cannot fill the heap.
+     */
+    void completeWhenSent(SessionAnswer answer, Runnable completion) {
+        if (answer.getPayload().size() >= LARGE_ANSWER_BYTES) {
+            synchronized (this) {
+                if (unsent.stream().anyMatch(queued -> queued.getId() == answer.getId())) {
+                    completions.put(answer.getId(), completion);
+                    return;
+                }
+            }
+        }
+        completion.run();
+    }
+
+    /** Call this without the lock, after the answers have left the queue. */
+    private void complete(List<SessionAnswer> answers) {
+        for (SessionAnswer answer : answers) {
+            Runnable completion = takeCompletion(answer.getId());
+            if (completion != null) {
+                completion.run();
+            }
+        }
+    }
+
+    private synchronized @Nullable Runnable takeCompletion(long id) {
+        return completions.isEmpty() ? null : completions.remove(id);
+    }
+
     private synchronized void enqueue(SessionAnswer answer) {
         if (!over) {
             unsent.add(answer);
@@ -374,6 +410,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
                 }
                 frame = builder.build();
             }
+            complete(frame.getAnswersList());
             stream.sendMessage(frame);
             if (last) {
                 stream.close(Status.OK, new Metadata());
@@ -422,13 +459,16 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     /** Nobody waits for the answers any more. */
     private void end() {
         List<InnerCall<?, ?>> left;
+        List<SessionAnswer> dropped;
         synchronized (this) {
             over = true;
             left = List.copyOf(calls.values());
+            dropped = List.copyOf(unsent);
             unsent.clear();
             unsentBytes = 0;
         }
         service.ended(this);
+        complete(dropped);
         left.forEach(InnerCall::cancelledByCaller);
     }
 }
