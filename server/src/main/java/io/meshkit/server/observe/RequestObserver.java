@@ -94,6 +94,9 @@ public final class RequestObserver implements ServerInterceptor {
             if (slow || LOG.isDebugEnabled()) {
                 log(slow ? Level.WARN : Level.DEBUG, verb, code, nanos);
             }
+            // A call that has waited may be in the old generation, from where it would keep these from being collected.
+            request = null;
+            response = null;
         }
 
         private boolean isSlow(long nanos) {

@@ -38,6 +38,8 @@ final class UnaryReply implements RestReply {
     @Override
     public void succeed(Metadata trailers) {
         Message response = message;
+        // This object may be in the old generation, from where it would keep the response from being collected.
+        message = null;
         if (response == null) {
             fail(Status.INTERNAL, RegistryException.of(ErrorCode.INTERNAL, "The service gave no answer", ""), trailers);
             return;
