@@ -328,6 +328,11 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
 
     /** Call this without the lock, after the answers have left the queue. */
     private void complete(List<SessionAnswer> answers) {
+        synchronized (this) {
+            if (completions.isEmpty()) {
+                return;
+            }
+        }
         for (SessionAnswer answer : answers) {
             Runnable completion = takeCompletion(answer.getId());
             if (completion != null) {
@@ -337,7 +342,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     }
 
     private synchronized @Nullable Runnable takeCompletion(long id) {
-        return completions.isEmpty() ? null : completions.remove(id);
+        return completions.remove(id);
     }
 
     private synchronized void enqueue(SessionAnswer answer) {
