@@ -7,7 +7,7 @@
 
   <groupId>io.meshkit</groupId>
   <artifactId>meshkit-registry</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>${revision}</version>
   <packaging>pom</packaging>
 
   <name>MeshKit Registry</name>
@@ -53,6 +53,9 @@
   </modules>
 
   <properties>
+    <!-- The version of everything that is built here. Change it with .ci/set-version, which also updates samples and docs. -->
+    <revision>0.4.0-SNAPSHOT</revision>
+
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.reporting.outputEncoding>UTF-8</project.reporting.outputEncoding>
     <!-- Fixed, so that two builds of the same sources give the same bytes. -->
@@ -98,6 +101,8 @@
     <!-- What javadoc must find right. Comments may be missing: house style. -->
     <javadoc.lint>all,-missing</javadoc.lint>
     <flatten.mode>ossrh</flatten.mode>
+    <!-- Before install and deploy, but after package, so that the launcher's builds do not spend time on it. -->
+    <flatten.phase>post-integration-test</flatten.phase>
     <jvm.flags>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</jvm.flags>
 
     <!-- Libraries -->
@@ -688,7 +693,7 @@
           <executions>
             <execution>
               <id>flatten</id>
-              <phase>process-resources</phase>
+              <phase>${flatten.phase}</phase>
               <goals>
                 <goal>flatten</goal>
               </goals>
@@ -774,7 +779,20 @@
       </plugin>
 
       <plugin>
-        <!-- This POM is nobody's but the build's: what is published stands for itself. -->
+        <!-- Installed and published POMs have no parent and a literal version, because Maven 3 does not resolve ${revision} in them. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>flatten-maven-plugin</artifactId>
+      </plugin>
+      <!-- Only the build needs this POM, so it is neither installed nor published. -->
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-install-plugin</artifactId>
+        <inherited>false</inherited>
+        <configuration>
+          <skip>true</skip>
+        </configuration>
+      </plugin>
+      <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
         <inherited>false</inherited>
@@ -1110,6 +1128,8 @@
       <id>release</id>
       <properties>
         <altDeploymentRepository>local::file:${maven.multiModuleProjectDirectory}/target/repository</altDeploymentRepository>
+        <!-- The POM inside a published jar is the published one too. -->
+        <flatten.phase>process-resources</flatten.phase>
       </properties>
       <build>
         <plugins>
@@ -1135,10 +1155,6 @@
                 </configuration>
               </execution>
             </executions>
-          </plugin>
-          <plugin>
-            <groupId>org.codehaus.mojo</groupId>
-            <artifactId>flatten-maven-plugin</artifactId>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>

@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.meshkit</groupId>
     <artifactId>meshkit-registry</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>omnirelay-cli</artifactId>
@@ -128,6 +128,22 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <!-- The version that the command reports. -->
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+        <includes>
+          <include>**/version.txt</include>
+        </includes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>**/version.txt</exclude>
+        </excludes>
+      </resource>
+    </resources>
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

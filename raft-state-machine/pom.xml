@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.meshkit</groupId>
     <artifactId>meshkit-registry</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>${revision}</version>
   </parent>
 
   <artifactId>meshkit-raft-state-machine</artifactId>

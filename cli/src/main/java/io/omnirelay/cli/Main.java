@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail;
 import io.omnirelay.cli.console.ConsoleCommand;
+import io.omnirelay.cli.context.BuildVersion;
 import io.omnirelay.cli.context.ContextCommand;
 import io.omnirelay.cli.context.VersionCommand;
 import io.omnirelay.cli.mesh.MeshCommand;
@@ -44,7 +45,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** Entry point of the {@code omnirelay} command. */
 @Command(
         name = "omnirelay",
-        version = "omnirelay " + VersionCommand.VERSION,
+        versionProvider = BuildVersion.class,
         description = "Runs and operates a MeshKit Registry.",
         synopsisSubcommandLabel = "COMMAND",
         addMethodSubcommands = false,

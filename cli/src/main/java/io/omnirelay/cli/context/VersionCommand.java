@@ -37,7 +37,7 @@ import picocli.CommandLine.Option;
         footer = {"", "It fails only if a quorum is selected and none of its nodes answers."})
 @IgnoredOptions("--consistency")
 public final class VersionCommand implements Callable<Integer> {
-    public static final String VERSION = "0.1.0-SNAPSHOT";
+    public static final String VERSION = BuildVersion.read();
 
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(5);
 

@@ -3,6 +3,7 @@ package io.omnirelay.cli.released;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.omnirelay.cli.context.VersionCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
@@ -98,13 +99,10 @@ record OutsideProgram(Path classes) {
     private static String sdk() throws IOException {
         Path classPath = SDK.resolve("users.classpath");
         assertThat(classPath).as("made by: mvn -pl cli -am verify").exists();
-        try (Stream<Path> files = Files.list(SDK)) {
-            Path jar = files.filter(file -> file.getFileName().toString().matches("meshkit-client-sdk-[^a-z]+\\.jar"))
-                    .findFirst()
-                    .orElseThrow();
-            return jar.toAbsolutePath()
-                    + File.pathSeparator
-                    + Files.readString(classPath).strip();
-        }
+        // By its exact name, because the jars of earlier versions stay in the directory until it is cleaned.
+        Path jar = SDK.resolve("meshkit-client-sdk-" + VersionCommand.VERSION + ".jar");
+        return jar.toAbsolutePath()
+                + File.pathSeparator
+                + Files.readString(classPath).strip();
     }
 }
