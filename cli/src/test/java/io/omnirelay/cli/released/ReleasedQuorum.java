@@ -26,17 +26,17 @@ import java.util.stream.Stream;
 
 /**
  * The quorum that a release has left, in a scratch copy. Its ports are fixed by its Raft configuration, so no other
- * test may use them: 26440 to 26443 for 1657bbb, and 26540 to 26543 for 1083c181.
+ * test may use them: 26440 to 26443 for 1657bbb, 26540 to 26543 for 1083c181, and 26640 to 26643 for b16de4e9.
  */
 final class ReleasedQuorum implements AutoCloseable {
     /**
-     * Time passes while a directory lies in the repository, and a leader would act on it: forget what is old in the
-     * journal, take the leave of peers that were suspect. It would also note refused calls when it has time. Then nothing
-     * could be compared.
+     * Time passes while a directory lies in the repository, and a leader would act on it: it would compact the
+     * journal, mark suspect peers as left, and remove peers that have left. It would also record refused calls. Then
+     * nothing could be compared.
      */
     private static final String NOTHING_BY_ITSELF = """
             journal: {age-max-ms: 0}
-            leases: {suspect-grace-ms: 86400000}
+            leases: {suspect-grace-ms: 86400000, remove-left-peers: false}
             denials: {flush-interval-ms: 0}
             """;
 
