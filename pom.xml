@@ -176,6 +176,7 @@
     <exec-maven-plugin.version>3.6.4</exec-maven-plugin.version>
     <flatten-maven-plugin.version>1.8.0</flatten-maven-plugin.version>
     <forbiddenapis.version>3.11</forbiddenapis.version>
+    <jazzer.version>0.30.0</jazzer.version>
     <jib-core.version>0.28.1</jib-core.version>
     <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
@@ -782,6 +783,34 @@
         <!-- Installed and published POMs have no parent and a literal version, because Maven 3 does not resolve ${revision} in them. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
+      </plugin>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <!-- Only .ci/fuzz runs this. No module depends on Jazzer. -->
+            <id>jazzer</id>
+            <configuration>
+              <outputDirectory>${project.build.directory}/fuzz/lib</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>com.code-intelligence</groupId>
+                  <artifactId>jazzer</artifactId>
+                  <version>${jazzer.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>com.code-intelligence</groupId>
+                  <artifactId>jazzer-api</artifactId>
+                  <version>${jazzer.version}</version>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
       <!-- Only the build needs this POM, so it is neither installed nor published. -->
       <plugin>

@@ -19,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class VersionTest {
     private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
     private static final Pattern PROPERTY = Pattern.compile("<revision>(.+)</revision>");
-    private static final Pattern DEPENDENCY =
-            Pattern.compile("<groupId>io\\.meshkit</groupId>\\s*<artifactId>[^<]+</artifactId>\\s*<version>(\\d[^<]*)<");
+    private static final Pattern DEPENDENCY = Pattern.compile(
+            "<groupId>io\\.meshkit</groupId>\\s*<artifactId>[^<]+</artifactId>\\s*<version>(\\d[^<]*)<");
     private static final Pattern IMAGE = Pattern.compile("meshkit-registry:(\\d+\\.\\d+\\.\\d+(-[A-Za-z0-9.]+)?)");
 
     private record Mention(String file, String version) {}
