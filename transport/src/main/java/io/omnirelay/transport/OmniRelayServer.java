@@ -332,6 +332,7 @@ public final class OmniRelayServer implements AutoCloseable {
             ListenerTls contexts =
                     new ListenerTls(material, modes, http3.enabled() && Http3Listener.unavailability() == null);
             HealthStatusManager health = new HealthStatusManager();
+            BodyBudget budget = new BodyBudget(limits);
             SessionService sessionService = sessions ? new SessionService(services, limits, events, runner) : null;
             List<ServerServiceDefinition> grpcServices = new ArrayList<>(services);
             if (sessionService != null) {
@@ -343,7 +344,6 @@ public final class OmniRelayServer implements AutoCloseable {
             bridged.add(healthChecks);
             bridged.addAll(Reflection.services(reflectionGuard, bridged));
             InFlight inFlight = new InFlight(limits.requestsInFlightMax());
-            BodyBudget budget = new BodyBudget(limits.requestBodyBytesInFlightMax());
             RestDispatcher rest = new RestDispatcher(services, routes, limits, inFlight, cors, events, runner);
             RequestStreams streams = new RequestStreams(
                     limits, budget, rest, new GrpcBridge(bridged, limits, inFlight, budget, events, runner));
@@ -364,6 +364,7 @@ public final class OmniRelayServer implements AutoCloseable {
                         grpcPort,
                         contexts.grpc(),
                         limits,
+                        budget,
                         events,
                         grpcServices,
                         healthChecks,

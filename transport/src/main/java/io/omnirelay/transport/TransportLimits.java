@@ -1,5 +1,6 @@
 package io.omnirelay.transport;
 
+import io.omnirelay.transport.internal.call.ClientPools;
 import java.time.Duration;
 
 /**
@@ -9,6 +10,7 @@ import java.time.Duration;
 public final class TransportLimits {
     private final int requestBodyBytesMax;
     private final long requestBodyBytesInFlightMax;
+    private final long streamBytesMax;
     private final int headerBytesMax;
     private final int uriBytesMax;
     private final int streamsPerConnectionMax;
@@ -33,6 +35,7 @@ public final class TransportLimits {
     private TransportLimits(Builder builder) {
         this.requestBodyBytesMax = builder.requestBodyBytesMax;
         this.requestBodyBytesInFlightMax = builder.requestBodyBytesInFlightMax;
+        this.streamBytesMax = builder.streamBytesMax;
         this.headerBytesMax = builder.headerBytesMax;
         this.uriBytesMax = builder.uriBytesMax;
         this.streamsPerConnectionMax = builder.streamsPerConnectionMax;
@@ -70,9 +73,20 @@ public final class TransportLimits {
         return requestBodyBytesMax;
     }
 
-    /** Bytes of all request bodies held at once by the HTTPS listener. Over it: 429 OVERLOADED. Bounds memory against many slow uploads. */
+    /**
+     * Memory for the requests of all ports, including an estimate for their parsed form. Requests of up to 4 KiB do not
+     * count. Near the limit, requests that are still arriving are evicted, and then new ones get OVERLOADED.
+     */
     public long requestBodyBytesInFlightMax() {
         return requestBodyBytesInFlightMax;
+    }
+
+    /**
+     * Memory for the open streams of all ports: 2 KiB and the headers for each, and the unread output that no service
+     * counts. Near the limit, the connections that hold the most lose streams.
+     */
+    public long streamBytesMax() {
+        return streamBytesMax;
     }
 
     /** Bytes of a request's header. Over it: 431. */
@@ -108,7 +122,10 @@ public final class TransportLimits {
         return handshakesPerAddress;
     }
 
-    /** REST requests being answered at once, and calls on sessions. Over it: 429 OVERLOADED. */
+    /**
+     * Requests of the HTTPS port that are being answered at once, and the same number of calls on sessions. Over it: 429
+     * OVERLOADED. The last eighth is reserved for connections that have few calls in flight.
+     */
     public int requestsInFlightMax() {
         return requestsInFlightMax;
     }
@@ -141,7 +158,7 @@ public final class TransportLimits {
         return headerTimeout;
     }
 
-    /** From the end of a request's header to the end of its body. Over it: 408. */
+    /** From the end of a request's header to the end of its body. Over it: 408, or INVALID_ARGUMENT for gRPC. */
     public Duration bodyTimeout() {
         return bodyTimeout;
     }
@@ -184,7 +201,8 @@ public final class TransportLimits {
     /** Collects limits; each setter says its default and throws IllegalArgumentException outside its range. */
     public static final class Builder {
         private int requestBodyBytesMax = 1 << 20;
-        private long requestBodyBytesInFlightMax = 256L << 20;
+        private long requestBodyBytesInFlightMax = Math.max(1L << 20, ClientPools.defaultBytes());
+        private long streamBytesMax = ClientPools.defaultBytes();
         private int headerBytesMax = 16 << 10;
         private int uriBytesMax = 8 << 10;
         private int streamsPerConnectionMax = 256;
@@ -215,10 +233,17 @@ public final class TransportLimits {
             return this;
         }
 
-        /** Default 256 MiB; at least 1 MiB. See {@link TransportLimits#requestBodyBytesInFlightMax()}. */
+        /** Default an eighth of the heap; at least 1 MiB. See {@link TransportLimits#requestBodyBytesInFlightMax()}. */
         public Builder requestBodyBytesInFlightMax(long value) {
             range("requestBodyBytesInFlightMax", value, 1L << 20, Long.MAX_VALUE);
             this.requestBodyBytesInFlightMax = value;
+            return this;
+        }
+
+        /** Default an eighth of the heap; at least 64 KiB. See {@link TransportLimits#streamBytesMax()}. */
+        public Builder streamBytesMax(long value) {
+            range("streamBytesMax", value, 64L << 10, Long.MAX_VALUE);
+            this.streamBytesMax = value;
             return this;
         }
 

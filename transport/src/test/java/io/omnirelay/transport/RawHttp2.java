@@ -144,6 +144,15 @@ final class RawHttp2 implements AutoCloseable {
         return head.length == 0 ? -1 : head[0] & 0xFF;
     }
 
+    record Frame(int type, int flags, int stream, ByteBuffer payload) {}
+
+    Frame readFrame() throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
+        return new Frame(
+                in.readUnsignedByte(), in.readUnsignedByte(), in.readInt(), ByteBuffer.wrap(in.readNBytes(length)));
+    }
+
     /** The payload of the next such frame; empty if the connection is closed. */
     private byte[] read(int wanted, int wantedStream) throws IOException {
         DataInputStream in = new DataInputStream(socket.getInputStream());

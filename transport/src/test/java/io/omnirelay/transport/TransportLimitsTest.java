@@ -12,7 +12,8 @@ class TransportLimitsTest {
         TransportLimits limits = TransportLimits.defaults();
 
         assertThat(limits.requestBodyBytesMax()).isEqualTo(1 << 20);
-        assertThat(limits.requestBodyBytesInFlightMax()).isEqualTo(256L << 20);
+        assertThat(limits.requestBodyBytesInFlightMax()).isEqualTo(Runtime.getRuntime().maxMemory() / 8);
+        assertThat(limits.streamBytesMax()).isEqualTo(Runtime.getRuntime().maxMemory() / 8);
         assertThat(limits.headerBytesMax()).isEqualTo(16 << 10);
         assertThat(limits.uriBytesMax()).isEqualTo(8 << 10);
         assertThat(limits.streamsPerConnectionMax()).isEqualTo(256);

@@ -6,9 +6,11 @@ import io.grpc.Status;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportEvents.RequestSummary;
+import io.omnirelay.transport.internal.call.CallStream;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /** Reports every finished gRPC call. */
 final class CallCounter extends ServerStreamTracer.Factory {
@@ -31,9 +33,9 @@ final class CallCounter extends ServerStreamTracer.Factory {
         private final String method;
         private final TransportEvents events;
         private final long startNanos = System.nanoTime();
-        private final AtomicLong received = new AtomicLong();
         private final AtomicLong sent = new AtomicLong();
         private final AtomicBoolean closed = new AtomicBoolean();
+        private @Nullable CallStream stream;
 
         Tracer(String method, TransportEvents events) {
             this.method = method;
@@ -41,8 +43,8 @@ final class CallCounter extends ServerStreamTracer.Factory {
         }
 
         @Override
-        public void inboundWireSize(long bytes) {
-            received.addAndGet(bytes);
+        public void serverCallStarted(ServerCallInfo<?, ?> call) {
+            stream = PortConnection.opening(call.getAttributes());
         }
 
         @Override
@@ -59,7 +61,7 @@ final class CallCounter extends ServerStreamTracer.Factory {
                         status.getCode().value(),
                         0,
                         System.nanoTime() - startNanos,
-                        received.get(),
+                        stream == null ? 0 : stream.receivedBytes(),
                         sent.get()));
             }
         }

@@ -1,9 +1,6 @@
 package io.omnirelay.transport.grpc;
 
-import io.grpc.Metadata;
 import io.grpc.Server;
-import io.grpc.ServerCall;
-import io.grpc.ServerCallExecutorSupplier;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.netty.NettyServerBuilder;
@@ -18,6 +15,7 @@ import io.omnirelay.transport.BindFailedException;
 import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.http.BodyBudget;
 import io.omnirelay.transport.http.ConnectionLimit;
 import io.omnirelay.transport.http.EventLoops;
 import io.omnirelay.transport.http.Http2Floods;
@@ -93,6 +91,25 @@ public final class GrpcListener {
             List<ServerInterceptor> reflectionGuard,
             Executor executor)
             throws BindFailedException {
+        return start(
+                loops, host, port, tls, limits, new BodyBudget(limits), events, services, health, reflectionGuard, executor);
+    }
+
+    /** As the other one, with a budget that other listeners share. */
+    public static GrpcListener start(
+            EventLoops loops,
+            String host,
+            int port,
+            SslContext tls,
+            TransportLimits limits,
+            BodyBudget budget,
+            TransportEvents events,
+            Collection<ServerServiceDefinition> services,
+            ServerServiceDefinition health,
+            List<ServerInterceptor> reflectionGuard,
+            Executor executor)
+            throws BindFailedException {
+        ClientFaults.keepOutOfLog();
         Set<String> methods = services.stream()
                 .flatMap(service -> service.getMethods().stream())
                 .map(method -> method.getMethodDescriptor().getFullMethodName())
@@ -103,15 +120,9 @@ public final class GrpcListener {
         Set<Channel> open = ConcurrentHashMap.newKeySet();
         CallScheduler scheduler = CallScheduler.of(executor);
         NettyServerBuilder builder = NettyServerBuilder.forAddress(new InetSocketAddress(host, port))
-                .protocolNegotiator(new TlsNegotiator(tls, limits, events, scheduler::forHandshake))
-                // Only the lookup of the method, and the cancellation of a call's context, run on the I/O thread.
+                .protocolNegotiator(new TlsNegotiator(tls, limits, budget.pools(), events, scheduler::forHandshake))
+                // PortCall moves each call from the I/O thread to the executor.
                 .directExecutor()
-                .callExecutor(new ServerCallExecutorSupplier() {
-                    @Override
-                    public <Q, R> Executor getExecutor(ServerCall<Q, R> call, Metadata headers) {
-                        return scheduler.forCall(call.getMethodDescriptor());
-                    }
-                })
                 .bossEventLoopGroup(loops.acceptors())
                 .workerEventLoopGroup(loops.workers())
                 .channelFactory(() -> {
@@ -121,7 +132,6 @@ public final class GrpcListener {
                 })
                 // A fixed window: to tune it, gRPC sends a ping after nearly every message of a quiet connection.
                 .flowControlWindow(NettyServerBuilder.DEFAULT_FLOW_CONTROL_WINDOW)
-                .maxInboundMessageSize(limits.requestBodyBytesMax())
                 .maxInboundMetadataSize(limits.headerBytesMax())
                 .maxConcurrentCallsPerConnection(limits.streamsPerConnectionMax())
                 .maxRstFramesPerWindow(Http2Floods.RESETS_MAX, Http2Floods.RESETS_WINDOW_S)
@@ -136,7 +146,7 @@ public final class GrpcListener {
                 .addTransportFilter(marks)
                 .addStreamTracerFactory(new CallCounter(methods, events))
                 .intercept(marks)
-                .intercept(new CancelledCalls())
+                .intercept(PortCall.interceptor(executor))
                 .addServices(services.stream().toList())
                 .addService(health)
                 .addServices(Reflection.services(reflectionGuard));

@@ -20,7 +20,8 @@ import io.netty.util.AsciiString;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
 import io.omnirelay.transport.internal.HandshakeQueue;
-import java.time.Duration;
+import io.omnirelay.transport.internal.call.ClientPools;
+import io.omnirelay.transport.internal.call.UnreadOutput;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLHandshakeException;
@@ -33,14 +34,16 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
     private static final AsciiString HTTPS = AsciiString.of("https");
 
     private final SslContext tls;
-    private final Duration timeout;
+    private final TransportLimits limits;
+    private final ClientPools pools;
     private final Supplier<Executor> executors;
     private final HandshakeQueue queue;
 
     /** @param executors one for each handshake, which checks certificates and signs instead of the I/O thread */
-    TlsNegotiator(SslContext tls, TransportLimits limits, TransportEvents events, Supplier<Executor> executors) {
+    TlsNegotiator(SslContext tls, TransportLimits limits, ClientPools pools, TransportEvents events, Supplier<Executor> executors) {
         this.tls = tls;
-        this.timeout = limits.handshakeTimeout();
+        this.limits = limits;
+        this.pools = pools;
         this.queue = new HandshakeQueue(limits.handshakesPerAddress(), events);
         this.executors = executors;
     }
@@ -52,23 +55,23 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
 
     @Override
     public ChannelHandler newHandler(GrpcHttp2ConnectionHandler http2) {
-        return new Handshake(InternalProtocolNegotiators.grpcNegotiationHandler(http2));
+        return new Handshake(http2);
     }
 
     @Override
     public void close() {}
 
     private final class Handshake extends ChannelInboundHandlerAdapter {
-        private final ChannelHandler next;
+        private final GrpcHttp2ConnectionHandler http2;
 
-        Handshake(ChannelHandler next) {
-            this.next = next;
+        Handshake(GrpcHttp2ConnectionHandler http2) {
+            this.http2 = http2;
         }
 
         @Override
         public void handlerAdded(ChannelHandlerContext ctx) {
             SslHandler ssl = new SslHandler(tls.newEngine(ctx.alloc()), executors.get());
-            ssl.setHandshakeTimeoutMillis(timeout.toMillis());
+            ssl.setHandshakeTimeoutMillis(limits.handshakeTimeout().toMillis());
             ctx.pipeline()
                     .addBefore(ctx.name(), null, queue.newHandler(ssl.handshakeFuture()))
                     .addBefore(ctx.name(), null, ssl);
@@ -98,8 +101,11 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
                     .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, ctx.channel().remoteAddress())
                     .set(Grpc.TRANSPORT_ATTR_SSL_SESSION, ssl.engine().getSession())
                     .set(GrpcAttributes.ATTR_SECURITY_LEVEL, SecurityLevel.PRIVACY_AND_INTEGRITY)
+                    .set(PortConnection.KEY, PortConnection.install(http2, pools, limits))
                     .build();
-            ctx.pipeline().replace(ctx.name(), null, next);
+            ctx.pipeline()
+                    .addBefore(ctx.name(), null, new UnreadOutput(ctx.channel(), pools))
+                    .replace(ctx.name(), null, InternalProtocolNegotiators.grpcNegotiationHandler(http2));
             ctx.fireUserEventTriggered(InternalProtocolNegotiationEvent.withAttributes(
                     InternalProtocolNegotiationEvent.getDefault(), attributes));
         }

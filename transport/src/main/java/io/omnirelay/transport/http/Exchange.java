@@ -1,6 +1,8 @@
 package io.omnirelay.transport.http;
 
 import io.netty.handler.codec.http.HttpHeaders;
+import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.SharedPool;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 
@@ -61,6 +63,24 @@ public interface Exchange {
 
     /** Completes once: true when the whole answer was handed to the network, false when the caller had gone. */
     CompletableFuture<Boolean> ended();
+
+    /** Completes when the whole answer has been given, which may be long before the caller has read it, or at the end. */
+    default CompletableFuture<?> answered() {
+        return ended();
+    }
+
+    /** The share of the exchange's connection in the server's memory. The result is not public API. */
+    default ClientConnection client() {
+        return ClientConnection.unlimited();
+    }
+
+    /** The memory that is charged for the request. The result is not public API. */
+    default SharedPool.Claim requestMemory() {
+        return client().claimRequest(this::abort);
+    }
+
+    /** Charges an answer that no service counts to the connection, until the end. Aborts if there is no room. */
+    default void chargeAnswer(int bytes) {}
 
     /** For short timers that belong to this exchange; its thread must not be blocked. */
     ScheduledExecutorService timer();

@@ -3,7 +3,9 @@ package io.omnirelay.transport.http;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ErrorDetail.Applied;
+import io.omnirelay.transport.internal.call.SharedPool;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Bounds the requests that are answered at once, REST and gRPC together. Thread: any. */
 public final class InFlight {
@@ -24,6 +26,24 @@ public final class InFlight {
             return false;
         }
         return true;
+    }
+
+    /**
+     * Like {@link #tryBegin()}, but keeps a reserve for connections that have few requests in flight.
+     *
+     * @param own counts the requests of the connection; pass it to {@link #end(AtomicLong)} afterwards
+     */
+    public boolean tryBegin(AtomicLong own) {
+        if (!SharedPool.admits(max, count.incrementAndGet(), own.incrementAndGet())) {
+            end(own);
+            return false;
+        }
+        return true;
+    }
+
+    public void end(AtomicLong own) {
+        own.decrementAndGet();
+        count.decrementAndGet();
     }
 
     /** Counts in, room or not: for what has been counted out before its end. */

@@ -20,6 +20,9 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.ReferenceCountUtil;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.Resets;
+import io.omnirelay.transport.internal.call.SharedPool.Claim;
 import java.util.Date;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -27,6 +30,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,13 +46,20 @@ final class NettyExchange implements Exchange {
         ANSWERED
     }
 
+    /** A stream is not writable while this much is unsent. It is grpc-java's default. */
+    private static final int READY_BYTES = 32 << 10;
+
     private final ChannelHandlerContext ctx;
+    private final ClientConnection client;
+    private final Claim streamMemory;
+    private final Claim requestMemory;
     private final RequestHead head;
     private final TransportLimits limits;
     private final Runnable answeredEarly;
     private final long startNanos = System.nanoTime();
     private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
     private final CompletableFuture<Boolean> ended = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> answered = new CompletableFuture<>();
     private final AtomicLong sentBytes = new AtomicLong();
     /** Parts given to {@link #write} that the network has not taken. */
     private final AtomicLong unsentBytes = new AtomicLong();
@@ -63,12 +74,59 @@ final class NettyExchange implements Exchange {
     private long progressNanos;
     private @Nullable ScheduledFuture<?> watch;
 
-    /** @param answeredEarly runs after an answer that went out before the request was complete */
-    NettyExchange(ChannelHandlerContext ctx, RequestHead head, TransportLimits limits, Runnable answeredEarly) {
+    /**
+     * @param answeredEarly runs after an answer that went out before the request was complete
+     * @param evicted       runs on the event loop when the exchange has lost its memory to other connections
+     */
+    NettyExchange(
+            ChannelHandlerContext ctx,
+            RequestHead head,
+            TransportLimits limits,
+            ClientConnection client,
+            Runnable answeredEarly,
+            Consumer<NettyExchange> evicted) {
         this.ctx = ctx;
         this.head = head;
         this.limits = limits;
+        this.client = client;
         this.answeredEarly = answeredEarly;
+        Runnable eviction = () -> ctx.executor().execute(() -> evicted.accept(this));
+        this.streamMemory = client.claimStream(eviction);
+        this.requestMemory = client.claimRequest(eviction);
+        streamMemory.awaitClient();
+        requestMemory.awaitClient();
+    }
+
+    /** Charges memory of the stream, or evicts the exchange. */
+    boolean chargeStream(long bytes) {
+        return streamMemory.addOrEvict(bytes);
+    }
+
+    @Override
+    public void chargeAnswer(int bytes) {
+        streamMemory.addOrEvict(bytes);
+    }
+
+    @Override
+    public ClientConnection client() {
+        return client;
+    }
+
+    @Override
+    public Claim requestMemory() {
+        return requestMemory;
+    }
+
+    @Override
+    public CompletableFuture<?> answered() {
+        return answered;
+    }
+
+    private void end(boolean sent) {
+        streamMemory.close();
+        requestMemory.close();
+        answered.complete(true);
+        ended.complete(sent);
     }
 
     /** Event loop only. */
@@ -79,12 +137,13 @@ final class NettyExchange implements Exchange {
     void complete(byte[] wholeBody) {
         body = wholeBody;
         requestComplete = true;
+        streamMemory.stopWaiting();
     }
 
     /** The caller has gone. */
     void gone() {
         state.set(State.ANSWERED);
-        ended.complete(false);
+        end(false);
     }
 
     void becameWritable() {
@@ -186,14 +245,17 @@ final class NettyExchange implements Exchange {
     @Override
     public void abort() {
         state.set(State.ANSWERED);
-        if (ended.complete(false)) {
-            ctx.close();
+        if (!ctx.executor().inEventLoop()) {
+            ctx.executor().execute(this::abort);
+        } else if (!ended.isDone()) {
+            end(false);
+            Resets.reset(ctx);
         }
     }
 
     @Override
     public boolean isWritable() {
-        return ctx.channel().isWritable();
+        return unsentBytes.get() < READY_BYTES && ctx.channel().isWritable();
     }
 
     @Override
@@ -212,6 +274,10 @@ final class NettyExchange implements Exchange {
     }
 
     private void send(HttpObject object, boolean last) {
+        if (last) {
+            streamMemory.awaitClient();
+            answered.complete(true);
+        }
         if (ctx.executor().inEventLoop()) {
             sendNow(object, last);
         } else {
@@ -247,14 +313,16 @@ final class NettyExchange implements Exchange {
     }
 
     private void written(ChannelFuture write, int part, boolean last) {
-        unsentBytes.addAndGet(-part);
+        long unsent = unsentBytes.addAndGet(-part);
         if (!write.isSuccess()) {
             abort();
         } else if (last) {
-            ended.complete(true);
+            end(true);
             if (!requestComplete) {
                 answeredEarly.run();
             }
+        } else if (unsent < READY_BYTES && unsent + part >= READY_BYTES) {
+            writable.run();
         }
     }
 

@@ -23,6 +23,7 @@ import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.Refusal;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.call.UnreadOutput;
 import io.omnirelay.transport.tls.TlsFailures;
 import java.util.concurrent.TimeUnit;
 
@@ -97,6 +98,7 @@ final class ProtocolSelector extends ApplicationProtocolNegotiationHandler {
         channel.pipeline()
                 .addLast(
                         new IdleStateHandler(0, 0, limits.idleTimeout().toMillis(), TimeUnit.MILLISECONDS),
+                        new UnreadOutput(channel, streams.pools()),
                         codec,
                         new Http2MultiplexHandler(new ChannelInitializer<Channel>() {
                             @Override

@@ -1,6 +1,7 @@
 package io.omnirelay.transport.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -12,11 +13,12 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.ReferenceCountUtil;
+import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.Resets;
+import java.util.Arrays;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -36,7 +38,11 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     private final Consumer<ChannelHandlerContext> answeredEarly;
 
     private @Nullable NettyExchange exchange;
-    private @Nullable ByteArrayOutputStream body;
+    /** Is null unless a body is being collected. */
+    private byte @Nullable [] body;
+
+    private int bodyBytes;
+    private int bodyBytesMax;
     private @Nullable ScheduledFuture<?> bodyTimer;
 
     RequestAssembler(
@@ -69,15 +75,21 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     private void begin(ChannelHandlerContext ctx, HttpRequest request) {
         RequestHead head = new RequestHead(
                 request.method().name(), RequestChecks.originForm(request.uri()), request.headers(), connection);
-        NettyExchange started = new NettyExchange(ctx, head, limits, () -> answeredEarly.accept(ctx));
+        Channel link = connection.protocol() == Protocol.HTTP_1_1 ? ctx.channel() : ctx.channel().parent();
+        NettyExchange started = new NettyExchange(
+                ctx, head, limits, ClientConnection.of(link, budget.pools()), () -> answeredEarly.accept(ctx), this::evicted);
         exchange = started;
+        // An idle connection of HTTP/1.1 must not keep the body of its last request.
+        started.ended().thenRun(() -> exchange = exchange == started ? null : exchange);
+        started.chargeStream(ClientConnection.streamBytes(request.headers()) + request.uri().length());
         Problem problem = RequestChecks.check(request, head, limits);
         if (problem != null) {
             handler.reject(started, problem);
             return;
         }
-        body = new ByteArrayOutputStream((int) Math.min(64 << 10, Math.max(0, HttpUtil.getContentLength(request, 0L))));
-        started.ended().thenRun(() -> budget.release(started.receivedBytes()));
+        body = EMPTY;
+        bodyBytes = 0;
+        bodyBytesMax = (int) HttpUtil.getContentLength(request, (long) limits.requestBodyBytesMax());
         bodyTimer = ctx.executor()
                 .schedule(() -> bodyTooLate(started), limits.bodyTimeout().toNanos(), TimeUnit.NANOSECONDS);
         if (request.headers().contains(HttpHeaderNames.EXPECT)
@@ -87,7 +99,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     }
 
     private void content(HttpContent content) {
-        ByteArrayOutputStream collected = body;
+        byte[] collected = body;
         NettyExchange current = exchange;
         if (collected == null || current == null) {
             return;
@@ -101,7 +113,7 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
         }
         ByteBuf bytes = content.content();
         int length = bytes.readableBytes();
-        if ((long) collected.size() + length > limits.requestBodyBytesMax()) {
+        if ((long) bodyBytes + length > limits.requestBodyBytesMax()) {
             stop(current, RequestChecks.bodyTooLarge(limits));
             return;
         }
@@ -109,22 +121,38 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
             body = null;
             return;
         }
-        if (!budget.tryAcquire(length)) {
-            stop(current, RequestChecks.overloaded());
-            return;
+        if (bodyBytes + length > collected.length) {
+            int capacity = Math.max(bodyBytes + length, Math.min(bodyBytesMax, collected.length * 2));
+            if (!charge(current, collected.length, capacity)) {
+                stop(current, RequestChecks.overloaded());
+                return;
+            }
+            collected = Arrays.copyOf(collected, capacity);
+            body = collected;
         }
         current.received(length);
-        try {
-            bytes.readBytes(collected, length);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        bytes.readBytes(collected, bodyBytes, length);
+        bodyBytes += length;
         if (content instanceof LastHttpContent) {
             body = null;
             cancelTimer();
-            current.complete(collected.size() == 0 ? EMPTY : collected.toByteArray());
+            current.complete(bodyBytes == collected.length ? collected : Arrays.copyOf(collected, bodyBytes));
             handler.handle(current);
         }
+    }
+
+    private static boolean charge(NettyExchange current, int fromBytes, int toBytes) {
+        // The pool of requests does not count small ones, but many stalled ones add up.
+        int small = Math.min(toBytes, ClientConnection.SMALL_REQUEST_BYTES) - fromBytes;
+        return (small <= 0 || current.chargeStream(small)) && current.requestMemory().tryAdd(toBytes - fromBytes);
+    }
+
+    private void evicted(NettyExchange victim) {
+        if (victim == exchange && body != null) {
+            stop(victim, RequestChecks.overloaded());
+        }
+        // This does nothing if the refusal has been written.
+        victim.abort();
     }
 
     /** Answers now and takes no more of the request. */
@@ -168,6 +196,6 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // A reset by the caller, or bytes that are no HTTP: the end of this stream, not of the server.
-        ctx.close();
+        Resets.reset(ctx);
     }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequest;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.call.ClientPools;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,10 @@ public final class RequestStreams {
      */
     public ChannelHandler handler(ConnectionInfo connection, Consumer<ChannelHandlerContext> answeredEarly) {
         return new Choice(connection, answeredEarly);
+    }
+
+    ClientPools pools() {
+        return budget.pools();
     }
 
     /** A handler for a whole connection of HTTP/1.1, which cannot carry gRPC. */

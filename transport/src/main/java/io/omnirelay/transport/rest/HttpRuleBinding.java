@@ -114,6 +114,12 @@ final class HttpRuleBinding {
         return descriptor.getOptions().getExtension(Annotations.rule).getKind() == VerbKind.VERB_KIND_READ;
     }
 
+    /** The type of the message in the request's body. */
+    Descriptors.Descriptor bodyType() {
+        FieldPath field = http.bodyField();
+        return field == null ? prototype.getDescriptorForType() : field.last().getMessageType();
+    }
+
     boolean streams() {
         return method.getMethodDescriptor().getType() == MethodType.SERVER_STREAMING;
     }

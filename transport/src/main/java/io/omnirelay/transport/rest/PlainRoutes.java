@@ -76,8 +76,9 @@ final class PlainRoutes {
             if (status.isOk() && !head.method().equals("POST")) {
                 body = Compression.apply(head.headers(), headers, body);
             }
+            rest.exchange().chargeAnswer(body.length);
             rest.respond(status, response.status(), headers, body);
-        } catch (Exception | LinkageError | AssertionError e) {
+        } catch (Exception | LinkageError | AssertionError | StackOverflowError e) {
             RegistryException error = Errors.of(e);
             if (error.getCause() != null) {
                 LOG.error("Route {} failed unexpectedly", route.path(), e);

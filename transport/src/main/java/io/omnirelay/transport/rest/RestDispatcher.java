@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /** Finds out what a request wants, and has it done on the executor. */
@@ -112,16 +113,22 @@ public final class RestDispatcher implements ExchangeHandler {
 
     @Override
     public void handle(Exchange exchange) {
-        if (!inFlight.tryBegin()) {
-            reject(exchange, overloaded("Too many requests are in flight (requestsInFlightMax)"));
-            return;
-        }
-        exchange.ended().thenRun(inFlight::end);
         try {
             dispatch(exchange);
         } catch (RegistryException e) {
             reject(exchange, Problem.of(e, exchange.head().path(), ""));
         }
+    }
+
+    /** Counts a request until it is answered, so that a caller cannot hold places by not reading. False: it is refused. */
+    private boolean countInFlight(Exchange exchange) {
+        AtomicLong own = exchange.client().calls();
+        if (!inFlight.tryBegin(own)) {
+            reject(exchange, overloaded("Too many requests are in flight (requestsInFlightMax)"));
+            return false;
+        }
+        exchange.answered().thenRun(() -> inFlight.end(own));
+        return true;
     }
 
     private void dispatch(Exchange exchange) {
@@ -157,6 +164,11 @@ public final class RestDispatcher implements ExchangeHandler {
     private void plain(Exchange exchange, Route route) {
         String method = exchange.head().method();
         if (route.methods().contains(method.equals("HEAD") ? "GET" : method)) {
+            if (!countInFlight(exchange)) {
+                return;
+            }
+            exchange.requestMemory().pin();
+            exchange.answered().thenRun(exchange.requestMemory()::awaitClient);
             RestExchange rest = rest(exchange, Encoding.RAW, route.path());
             try {
                 executor.execute(() -> routes.answer(rest, route));
@@ -215,6 +227,10 @@ public final class RestDispatcher implements ExchangeHandler {
             Encoding body,
             Encoding answer,
             @Nullable Duration timeout) {
+        // A stream may last for days; how many there may be is the service's to say.
+        if (!binding.streams() && !countInFlight(exchange)) {
+            return;
+        }
         String name = method.getMethodDescriptor().getFullMethodName();
         RestExchange rest = rest(exchange, answer, name);
         RestReply reply = binding.streams() ? new EventStreamReply(rest) : new UnaryReply(binding, rest);
@@ -226,18 +242,9 @@ public final class RestDispatcher implements ExchangeHandler {
                 body,
                 rest.negotiated(),
                 reply,
-                timeout == null ? null : RestCall.deadline(timeout.toNanos()),
+                timeout,
                 executor);
-        if (binding.streams()) {
-            // A stream may last for days; how many there may be is the service's to say.
-            inFlight.end();
-            exchange.ended().thenRun(inFlight::begin);
-        }
-        try {
-            call.start();
-        } catch (RejectedExecutionException e) {
-            rest.fail(overloaded("The server is not accepting more requests"));
-        }
+        call.begin();
     }
 
     /** A stream goes on until somebody ends it, unless the caller names a time. */

@@ -102,7 +102,9 @@ final class RestExchange {
             headers.set(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer");
         }
         CallHeaders.copy(trailers, headers);
-        respond(status, problem.status(), headers, located(problem).toJson());
+        byte[] body = located(problem).toJson();
+        exchange.chargeAnswer(body.length);
+        respond(status, problem.status(), headers, body);
     }
 
     /** The problem as JSON text, for a stream that has begun already. */

@@ -13,16 +13,21 @@ import io.omnirelay.session.v1.SessionAnswer;
 import io.omnirelay.session.v1.SessionCall;
 import io.omnirelay.session.v1.SessionEnd;
 import io.omnirelay.session.v1.SessionFrame;
+import io.omnirelay.session.v1.SessionHeader;
 import io.omnirelay.session.v1.SessionSettings;
-import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.TransportLimits;
-import java.util.ArrayDeque;
-import java.util.Deque;
+import io.omnirelay.transport.http.InFlight;
+import io.omnirelay.transport.internal.call.AbstractCall;
+import io.omnirelay.transport.internal.call.CallStream;
+import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.SharedPool.Claim;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,8 +43,8 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     /** Of the queue of answers, before no more frames are read. */
     private static final long UNSENT_BYTES_MAX = 4 << 20;
 
-    /** A call with a smaller response completes without waiting for the writer. */
-    private static final int LARGE_ANSWER_BYTES = 64 << 10;
+    /** What each header counts in addition to its name and value, as in HTTP/2. */
+    private static final int HEADER_OVERHEAD_BYTES = 32;
 
     /** Bytes of answers that go into one frame with others. */
     private static final int FRAME_BYTES = 256 << 10;
@@ -62,13 +67,15 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     private final SessionService service;
     private final ServerCall<SessionFrame, SessionFrame> stream;
     private final TransportLimits limits;
+    /** Is null if the stream does not come from one of the server's listeners. */
+    private final @Nullable CallStream carrier = CallStream.CURRENT.get();
+
+    private final ClientConnection client = carrier == null ? ClientConnection.unlimited() : carrier.client();
 
     private final Map<Long, InnerCall<?, ?>> calls = new HashMap<>();
-    private final Deque<SessionAnswer> unsent = new ArrayDeque<>();
-    /** The completions of the large answers in {@link #unsent}, by the id of the call. */
-    private final Map<Long, Runnable> completions = new HashMap<>();
-
-    private long unsentBytes;
+    private final UnsentAnswers unsent;
+    private @Nullable Future<?> writeTimer;
+    private long writtenNanos = System.nanoTime();
     private long lastId;
     private long framesRead;
     private int answerBytesMax = ANSWER_BYTES_MAX_DEFAULT;
@@ -86,6 +93,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         this.service = service;
         this.stream = stream;
         this.limits = service.limits();
+        this.unsent = new UnsentAnswers(client.claimBacklog(this::reset));
     }
 
     void start() {
@@ -126,8 +134,9 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         // The call that is answered first must not send that alone while the others are about to be.
         boolean holding = frame.getCallsCount() > 1 && mayWrite(true);
         int taken = 0;
+        long sharedBytes = headerBytes(frame.getHeadersList());
         for (SessionCall call : frame.getCallsList()) {
-            if (!take(call, frame)) {
+            if (!take(call, frame, sharedBytes)) {
                 return;
             }
             if (++taken == CALLS_BEFORE_ANSWERS && holding) {
@@ -162,7 +171,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     }
 
     private boolean isFull() {
-        return unsentBytes > UNSENT_BYTES_MAX || unsent.size() > limits.sessionCallsMax();
+        return unsent.queuedBytes() > UNSENT_BYTES_MAX || unsent.queued() > limits.sessionCallsMax();
     }
 
     private void cancel(long id) {
@@ -176,7 +185,8 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     }
 
     /** False if the stream has ended by it. */
-    private boolean take(SessionCall call, SessionFrame frame) {
+    private boolean take(SessionCall call, SessionFrame frame, long sharedBytes) {
+        long headerBytes = sharedBytes + headerBytes(call.getHeadersList());
         Status refusal = null;
         Metadata trailers = new Metadata();
         ServerMethodDefinition<?, ?> method = service.method(call.getMethod());
@@ -205,8 +215,7 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         } else if (method.getMethodDescriptor().getType() != MethodType.UNARY) {
             refusal = Status.UNIMPLEMENTED.withDescription(
                     call.getMethod() + " streams: it takes a stream of its own, outside of a session");
-        } else if (SessionMetadata.bytes(frame.getHeadersList()) + SessionMetadata.bytes(call.getHeadersList())
-                > limits.headerBytesMax()) {
+        } else if (headerBytes > limits.headerBytesMax()) {
             refusal = Status.RESOURCE_EXHAUSTED.withDescription(
                     "The metadata exceeds " + limits.headerBytesMax() + " bytes (headerBytesMax)");
         }
@@ -214,8 +223,12 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             enqueue(InnerCall.answer(call.getId(), refusal == null ? Status.INTERNAL : refusal, trailers));
             return true;
         }
-        start(new InnerCall<>(this, method, call, frame.getHeadersList()));
+        start(method, call, frame.getHeadersList(), headerBytes);
         return true;
+    }
+
+    private static long headerBytes(List<SessionHeader> headers) {
+        return SessionMetadata.bytes(headers) + (long) HEADER_OVERHEAD_BYTES * headers.size();
     }
 
     /** Counts the call in, unless this says why not. */
@@ -231,37 +244,34 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
             inFlight = calls.size();
         }
         if (inFlight >= limits.sessionCallsMax()) {
-            return overloaded(
+            return InFlight.overloaded(
                     "More than " + limits.sessionCallsMax() + " calls are in flight on the session (sessionCallsMax)");
         }
         return null;
     }
 
-    private static RegistryException overloaded(String message) {
-        return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, "Try again later")
-                .setApplied(Applied.APPLIED_NO)
-                .setRetryDelay(RegistryException.millis(1000))
-                .build());
-    }
-
-    private void start(InnerCall<?, ?> call) {
-        if (!service.tryBegin()) {
-            StatusRuntimeException refused =
-                    Errors.toGrpc(overloaded("Too many requests are in flight (requestsInFlightMax)"));
-            enqueue(InnerCall.answer(call.id(), refused.getStatus(), refused.getTrailers()));
+    private void start(ServerMethodDefinition<?, ?> method, SessionCall request, List<SessionHeader> shared, long headerBytes) {
+        Claim memory = client.claimRequest(this::reset);
+        memory.pin();
+        // The serialized size includes fields that we do not know, which the headers may keep alive.
+        boolean fits = memory.tryAdd(request.getSerializedSize() + headerBytes);
+        if (!fits || !service.inFlight().tryBegin(client.calls())) {
+            memory.close();
+            StatusRuntimeException refused = Errors.toGrpc(InFlight.overloaded(
+                    fits ? "Too many requests are in flight (requestsInFlightMax)" : AbstractCall.NO_REQUEST_MEMORY));
+            enqueue(InnerCall.answer(request.getId(), refused.getStatus(), refused.getTrailers()));
             return;
         }
+        InnerCall<?, ?> call = new InnerCall<>(this, method, request, shared, memory);
+        boolean tooLate;
         synchronized (this) {
             calls.put(call.id(), call);
+            tooLate = over;
         }
-        call.arm();
-        try {
-            CallScheduler.of(service.executor())
-                    .forCall(call.getMethodDescriptor())
-                    .execute(call);
-        } catch (RejectedExecutionException e) {
-            call.refuse(Status.UNAVAILABLE.withDescription("The server is not accepting more requests"));
+        if (tooLate) {
+            call.cancelledByCaller();
         }
+        call.begin(request.getPayload());
     }
 
     @Override
@@ -281,20 +291,25 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
 
     @Override
     public void onCancel() {
-        end();
+        closed();
     }
 
     @Override
     public void onComplete() {
-        end();
+        closed();
     }
 
     // --- what goes out
 
-    /** The call's answer; the call is over. */
-    void answer(InnerCall<?, ?> call, SessionAnswer answer) {
-        SessionAnswer sent = answer;
+    /** Queues a call's answer. Returns true if the call must wait for {@link InnerCall#answerLeft}. */
+    boolean answer(InnerCall<?, ?> call, SessionAnswer answer) {
+        boolean waits;
         synchronized (this) {
+            if (calls.remove(call.id()) == null) {
+                return false;
+            }
+            service.inFlight().end(client.calls());
+            SessionAnswer sent = answer;
             if (answer.getPayload().size() > answerBytesMax - FRAME_MARGIN) {
                 sent = InnerCall.answer(
                         answer.getId(),
@@ -303,52 +318,41 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
                                 + " bytes, but the caller accepts at most " + answerBytesMax),
                         new Metadata());
             }
-            calls.remove(call.id());
+            waits = enqueue(sent, call);
         }
-        service.callEnded();
-        enqueue(sent);
         write();
+        return waits;
     }
 
-    /**
-     * Delays the completion of a call while its large answer is in the queue. A service counts a response as in flight
-     * until then, so a caller that does not read cannot fill the heap.
-     */
-    void completeWhenSent(SessionAnswer answer, Runnable completion) {
-        if (answer.getPayload().size() >= LARGE_ANSWER_BYTES) {
-            synchronized (this) {
-                if (unsent.stream().anyMatch(queued -> queued.getId() == answer.getId())) {
-                    completions.put(answer.getId(), completion);
-                    return;
-                }
-            }
+    private void enqueue(SessionAnswer refusal) {
+        enqueue(refusal, null);
+    }
+
+    private synchronized boolean enqueue(SessionAnswer answer, @Nullable InnerCall<?, ?> call) {
+        if (over) {
+            return false;
         }
-        completion.run();
-    }
-
-    /** Call this without the lock, after the answers have left the queue. */
-    private void complete(List<SessionAnswer> answers) {
-        synchronized (this) {
-            if (completions.isEmpty()) {
-                return;
-            }
+        if (writeTimer == null) {
+            checkWritesIn(limits.writeTimeout().toNanos());
         }
-        for (SessionAnswer answer : answers) {
-            Runnable completion = takeCompletion(answer.getId());
-            if (completion != null) {
-                completion.run();
-            }
+        return unsent.add(answer, call);
+    }
+
+    private void checkWritesIn(long nanos) {
+        writeTimer = service.deadlines().schedule(this::checkWrites, nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Resets the stream if the caller has not taken a frame within the write timeout. */
+    private synchronized void checkWrites() {
+        writeTimer = null;
+        if (over || unsent.isEmpty()) {
+            return;
         }
-    }
-
-    private synchronized @Nullable Runnable takeCompletion(long id) {
-        return completions.remove(id);
-    }
-
-    private synchronized void enqueue(SessionAnswer answer) {
-        if (!over) {
-            unsent.add(answer);
-            unsentBytes += answer.getSerializedSize();
+        long leftNanos = limits.writeTimeout().toNanos() - (System.nanoTime() - writtenNanos);
+        if (leftNanos <= 0 && !stream.isReady()) {
+            reset();
+        } else {
+            checkWritesIn(leftNanos > 0 ? leftNanos : limits.writeTimeout().toNanos());
         }
     }
 
@@ -385,58 +389,48 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     }
 
     private boolean hasWork() {
-        return (!unsent.isEmpty() && stream.isReady()) || (draining && !drainAnnounced) || isDone();
+        return ((unsent.queued() > 0 || unsent.hasWritten()) && stream.isReady()) || (draining && !drainAnnounced) || isDone();
     }
 
     /** Everything is answered and nothing more will come, or be taken. */
     private boolean isDone() {
-        return (halfClosed || drainAnnounced) && calls.isEmpty() && unsent.isEmpty();
+        return (halfClosed || drainAnnounced) && calls.isEmpty() && unsent.queued() == 0;
     }
 
     private void writeAll() {
         while (true) {
-            SessionFrame frame;
+            SessionFrame.Builder frame = SessionFrame.newBuilder();
+            List<InnerCall<?, ?>> left;
             boolean last;
             synchronized (this) {
                 if (over || !hasWork()) {
                     writing = false;
                     return;
                 }
-                SessionFrame.Builder builder = SessionFrame.newBuilder();
+                // The stream is ready only when all frames so far have left.
+                left = stream.isReady() ? unsent.takeWritten() : List.of();
                 if (draining && !drainAnnounced) {
                     drainAnnounced = true;
-                    builder.setDraining(true);
+                    frame.setDraining(true);
                 }
-                takeAnswers(builder);
+                unsent.moveInto(frame, Math.min(FRAME_BYTES, answerBytesMax));
                 last = isDone();
                 if (last) {
                     over = true;
-                    builder.setEnd(SessionEnd.newBuilder().setFramesRead(framesRead));
+                    frame.setEnd(SessionEnd.newBuilder().setFramesRead(framesRead));
                 }
-                frame = builder.build();
+                writtenNanos = System.nanoTime();
             }
-            complete(frame.getAnswersList());
-            stream.sendMessage(frame);
+            if (frame.getAnswersCount() > 0 || frame.getDraining() || last) {
+                stream.sendMessage(frame.build());
+            }
+            left.forEach(InnerCall::answerLeft);
             if (last) {
                 stream.close(Status.OK, new Metadata());
                 service.ended(this);
                 return;
             }
             ask();
-        }
-    }
-
-    private void takeAnswers(SessionFrame.Builder into) {
-        int bytes = 0;
-        int most = Math.min(FRAME_BYTES, answerBytesMax);
-        while (!unsent.isEmpty()) {
-            int size = unsent.getFirst().getSerializedSize();
-            if (into.getAnswersCount() > 0 && bytes + size > most) {
-                return;
-            }
-            into.addAnswers(unsent.removeFirst());
-            unsentBytes -= size;
-            bytes += size;
         }
     }
 
@@ -461,19 +455,37 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         stream.close(status, new Metadata());
     }
 
+    /** Resets the stream, which then cancels the session. Does not block, and calls no listener. */
+    void reset() {
+        if (carrier != null) {
+            carrier.reset();
+        }
+    }
+
     /** Nobody waits for the answers any more. */
     private void end() {
         List<InnerCall<?, ?>> left;
-        List<SessionAnswer> dropped;
+        List<InnerCall<?, ?>> dropped;
         synchronized (this) {
             over = true;
             left = List.copyOf(calls.values());
-            dropped = List.copyOf(unsent);
-            unsent.clear();
-            unsentBytes = 0;
+            dropped = unsent.dropQueued();
+            if (writeTimer != null) {
+                writeTimer.cancel(false);
+            }
         }
         service.ended(this);
-        complete(dropped);
+        dropped.forEach(InnerCall::answerLeft);
         left.forEach(InnerCall::cancelledByCaller);
+    }
+
+    /** The stream has ended, so its buffers are free. */
+    private void closed() {
+        end();
+        List<InnerCall<?, ?>> written;
+        synchronized (this) {
+            written = unsent.close();
+        }
+        written.forEach(InnerCall::answerLeft);
     }
 }

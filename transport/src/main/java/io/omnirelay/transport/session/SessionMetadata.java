@@ -40,7 +40,8 @@ public final class SessionMetadata {
     public static void decode(List<SessionHeader> entries, Metadata into) {
         for (SessionHeader entry : entries) {
             String name = entry.getName();
-            if (!MetadataText.isName(name) || name.startsWith("grpc-") && !name.equals("grpc-status-details-bin")) {
+            // grpc-java logs a warning with a stack trace for each key that is named "connection".
+            if (!MetadataText.isName(name) || name.equals("connection") || name.startsWith("grpc-") && !name.equals("grpc-status-details-bin")) {
                 continue;
             }
             if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {

@@ -8,6 +8,7 @@ import io.omnirelay.session.v1.SessionFrame;
 import io.omnirelay.session.v1.SessionServiceGrpc;
 import io.omnirelay.transport.TransportEvents;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.http.InFlight;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** The sessions of one server, and what they share. Thread: any. */
@@ -30,7 +30,7 @@ public final class SessionService {
     private final TransportEvents events;
     private final Executor executor;
     private final Set<ServerSession> sessions = ConcurrentHashMap.newKeySet();
-    private final AtomicInteger callsInFlight = new AtomicInteger();
+    private final InFlight inFlight;
     private volatile boolean draining;
 
     private static ScheduledExecutorService timer() {
@@ -53,6 +53,7 @@ public final class SessionService {
             TransportEvents events,
             Executor executor) {
         this.limits = limits;
+        this.inFlight = new InFlight(limits.requestsInFlightMax());
         this.events = events;
         this.executor = executor;
         for (ServerServiceDefinition service : services) {
@@ -99,17 +100,9 @@ public final class SessionService {
         return methods.get(fullName);
     }
 
-    /** Counts a call in, if there is room; {@link #callEnded} counts it out. */
-    boolean tryBegin() {
-        if (callsInFlight.incrementAndGet() > limits.requestsInFlightMax()) {
-            callsInFlight.decrementAndGet();
-            return false;
-        }
-        return true;
-    }
-
-    void callEnded() {
-        callsInFlight.decrementAndGet();
+    /** Counts the calls of all sessions. */
+    InFlight inFlight() {
+        return inFlight;
     }
 
     TransportLimits limits() {

@@ -115,7 +115,7 @@ interface GrpcBoundsContract extends GrpcUnderTest {
             for (int i = 0; i < 3; i++) {
                 assertThatThrownBy(() -> blocking().withCompression("gzip").unaryCall(bomb))
                         .satisfies(e ->
-                                assertThat(Status.fromThrowable(e).getCode()).isEqualTo(inflatedOverLimit()));
+                                assertThat(Status.fromThrowable(e).getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
                 bystander.awaitCalls();
             }
         } finally {

@@ -39,11 +39,6 @@ class GrpcInSessionTest {
         public String transport() {
             return "grpc;protobuf";
         }
-
-        @Override
-        public io.grpc.Status.Code inflatedOverLimit() {
-            return io.grpc.Status.Code.UNKNOWN;
-        }
     }
 
     @Nested

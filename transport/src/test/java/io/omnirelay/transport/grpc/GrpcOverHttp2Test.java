@@ -1,7 +1,6 @@
 package io.omnirelay.transport.grpc;
 
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.omnirelay.transport.TlsMaterial;
 import io.omnirelay.transport.client.OmniRelayChannel;
 
@@ -17,11 +16,5 @@ class GrpcOverHttp2Test extends GrpcConformanceContract {
     @Override
     public String transport() {
         return "grpc;protobuf";
-    }
-
-    /** grpc-java's server inflates no further either, but calls it what it calls every message it cannot parse. */
-    @Override
-    public Status.Code inflatedOverLimit() {
-        return Status.Code.UNKNOWN;
     }
 }

@@ -2,7 +2,6 @@ package io.omnirelay.transport.grpc;
 
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
-import io.grpc.Status;
 import io.omnirelay.test.v1.InteropServiceGrpc;
 import io.omnirelay.test.v1.StreamingOutputRequest;
 import io.omnirelay.transport.TlsMaterial;
@@ -21,11 +20,6 @@ interface GrpcUnderTest {
 
     /** As in {@code NegotiatedTransport}. */
     String transport();
-
-    /** What a request is told whose message is within the limit only until it is inflated. */
-    default Status.Code inflatedOverLimit() {
-        return Status.Code.RESOURCE_EXHAUSTED;
-    }
 
     InteropFixture fixture();
 

@@ -14,6 +14,7 @@ import java.util.List;
 final class FakeStream extends ServerCall<SessionFrame, SessionFrame> {
     final List<SessionFrame> frames = new ArrayList<>();
     boolean ready = true;
+    boolean keepsFrames;
     int requested;
     int requests;
     int threshold;
@@ -31,6 +32,7 @@ final class FakeStream extends ServerCall<SessionFrame, SessionFrame> {
     @Override
     public void sendMessage(SessionFrame message) {
         frames.add(message);
+        ready &= !keepsFrames;
     }
 
     @Override

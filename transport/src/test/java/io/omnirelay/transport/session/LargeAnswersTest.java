@@ -82,6 +82,18 @@ class LargeAnswersTest {
     }
 
     @Test
+    void answerInTheBuffersOfTheStream_doesNotCompleteItsCall() {
+        stream.keepsFrames = true;
+        read(10_000);
+        assertThat(stream.frames).hasSize(1);
+        assertThat(completed).isEmpty();
+
+        stream.ready = true;
+        session.onReady();
+        assertThat(completed).hasSize(1);
+    }
+
+    @Test
     void callerThatDisconnects_hasItsCallsCompleted() {
         stream.ready = false;
         read(LARGE);

@@ -160,7 +160,7 @@ class SessionTest {
                 .setId(1)
                 .setMethod(UNARY)
                 .setPayload(ByteString.copyFromUtf8("\u0007\u0007garbage"))));
-        assertThat(answer().getStatus()).isEqualTo(Status.Code.INTERNAL.value());
+        assertThat(answer().getStatus()).isEqualTo(Status.Code.INVALID_ARGUMENT.value());
         stream.onNext(frame(call(2)));
         assertThat(answer().getStatus()).isZero();
     }

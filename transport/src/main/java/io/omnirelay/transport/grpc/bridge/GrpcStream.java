@@ -1,15 +1,16 @@
 package io.omnirelay.transport.grpc.bridge;
 
+import io.grpc.Context;
 import io.grpc.Metadata;
-import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -23,57 +24,51 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.util.ReferenceCountUtil;
 import io.omnirelay.transport.Errors;
 import io.omnirelay.transport.NegotiatedTransport;
 import io.omnirelay.transport.TransportEvents.RequestSummary;
 import io.omnirelay.transport.grpc.wire.GrpcHeaders;
+import io.omnirelay.transport.grpc.wire.GrpcTimeout;
 import io.omnirelay.transport.grpc.wire.LoopQueue;
-import io.omnirelay.transport.grpc.wire.MessageReader;
 import io.omnirelay.transport.http.ConnectionInfo;
 import io.omnirelay.transport.http.InFlight;
+import io.omnirelay.transport.internal.call.CallStream;
+import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.Resets;
 import java.util.Map;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One gRPC call as a stream of {@code HttpObject}s.
  *
- * <p>Reads ahead of what the service has requested by at most {@value #READ_AHEAD_BYTES} bytes and one message;
- * past that the transport's flow control holds the caller back. Something is always being read until then, so
- * that a cancellation is seen at once.
+ * <p>It keeps reading for as long as its {@link CallStream} wants more, so that a cancellation is seen at once.
  *
  * <p>Invariant: exactly one summary per stream, whatever ends it. Thread: event loop, unless said otherwise.
  */
-final class GrpcStream extends ChannelInboundHandlerAdapter {
-    private static final int READ_AHEAD_BYTES = 64 << 10;
-
+final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStream.Transport {
     private final GrpcBridge bridge;
     private final ConnectionInfo connection;
     private final NegotiatedTransport negotiated;
     private final Consumer<ChannelHandlerContext> answeredEarly;
-    private final MessageReader reader;
     private final long startNanos = System.nanoTime();
 
     private @Nullable ChannelHandlerContext ctx;
     private @Nullable LoopQueue out;
+    private @Nullable CallStream input;
     private @Nullable BridgeCall<?, ?> call;
     private String methodName = "unknown";
-    private long requested;
     private boolean inputEnded;
-    private boolean halfCloseReported;
     private boolean headersWritten;
     private boolean answered;
     private boolean finished;
     /** Whether it is counted among the requests in flight. */
     private boolean counted;
-    /** Whether what was received is held to the end of the call: it has one request. */
-    private boolean holdsAll = true;
-    /** Of the budget of bodies. */
-    private long heldBytes;
 
-    private long receivedBytes;
     private long sentBytes;
 
     GrpcStream(GrpcBridge bridge, ConnectionInfo connection, Consumer<ChannelHandlerContext> answeredEarly) {
@@ -82,7 +77,6 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
         this.answeredEarly = answeredEarly;
         this.negotiated = new NegotiatedTransport(
                 connection.protocol(), NegotiatedTransport.Style.GRPC, NegotiatedTransport.Encoding.PROTOBUF);
-        this.reader = new MessageReader(bridge.limits().requestBodyBytesMax());
     }
 
     ConnectionInfo connection() {
@@ -93,12 +87,8 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
         return negotiated;
     }
 
-    MessageReader reader() {
-        return reader;
-    }
-
-    EventLoop loop() {
-        return context().channel().eventLoop();
+    CallStream input() {
+        return Objects.requireNonNull(input);
     }
 
     private ChannelHandlerContext context() {
@@ -112,6 +102,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext added) {
         ctx = added;
         out = new LoopQueue(added.channel().eventLoop(), added::flush);
+        input = new CallStream(added.channel().parent(), bridge.budget().pools(), bridge.limits(), this);
     }
 
     /** Runs a step on the event loop, in order. Thread: any. */
@@ -136,6 +127,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
     }
 
     private void begin(HttpRequest request) {
+        input().open(ClientConnection.streamBytes(request.headers()));
         if (!request.method().equals(HttpMethod.POST)) {
             refuse(HttpResponseStatus.METHOD_NOT_ALLOWED, Status.INTERNAL.withDescription("gRPC needs POST"));
             return;
@@ -156,27 +148,23 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
             return;
         }
         methodName = method.getMethodDescriptor().getFullMethodName();
-        MethodType type = method.getMethodDescriptor().getType();
-        holdsAll = type.clientSendsOneMessage();
-        // A stream may last for days; how many there may be is the service's to say.
-        counted = type.serverSendsOneMessage() && bridge.inFlight().tryBegin();
-        if (type.serverSendsOneMessage() && !counted) {
-            refuse(Errors.toGrpc(InFlight.overloaded("Too many requests are in flight (requestsInFlightMax)")));
+        Context parent = input().context(Context.ROOT, method.getMethodDescriptor());
+        String timeout = request.headers().get(GrpcHeaders.TIMEOUT);
+        Context.CancellableContext context;
+        try {
+            context = timeout == null
+                    ? parent.withCancellation()
+                    : parent.withDeadlineAfter(GrpcTimeout.parse(timeout), TimeUnit.NANOSECONDS, context().executor());
+        } catch (IllegalArgumentException e) {
+            refuse(Errors.toGrpc(RegistryException.of(
+                    ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "Send a timeout such as 5S or 250m")));
             return;
         }
-        try {
-            BridgeCall<?, ?> started = new BridgeCall<>(this, method, request.headers(), bridge.executor());
-            call = started;
-            started.start();
-        } catch (StatusRuntimeException e) {
-            call = null;
-            refuse(HttpResponseStatus.OK, e.getStatus());
-        } catch (RejectedExecutionException e) {
-            call = null;
-            refuse(
-                    HttpResponseStatus.OK,
-                    Status.UNAVAILABLE.withDescription("The server is not accepting more requests"));
-        }
+        BridgeCall<?, ?> started = new BridgeCall<>(this, method, request.headers(), context, bridge.executor());
+        call = started;
+        started.enforceDeadline();
+        started.ready();
+        input().start(started, request.headers().get(GrpcHeaders.ENCODING));
     }
 
     private static long headerBytes(HttpHeaders headers) {
@@ -188,70 +176,49 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
     }
 
     private void take(HttpContent content) {
-        receivedBytes += content.content().readableBytes();
-        inputEnded |= content instanceof LastHttpContent;
-        if (answered || finished) {
-            return;
-        }
-        int length = content.content().readableBytes();
-        if (!bridge.budget().tryAcquire(length)) {
-            StatusRuntimeException refusal = Errors.toGrpc(
-                    InFlight.overloaded("Too many request bytes are in flight (requestBodyBytesInFlightMax)"));
-            if (call != null && refusal.getTrailers() != null) {
-                call.abort(refusal.getStatus(), refusal.getTrailers());
-            }
-            return;
-        }
-        heldBytes += length;
-        try {
-            reader.add(content.content());
-        } catch (StatusRuntimeException e) {
-            fail(e.getStatus());
-            return;
-        }
-        deliver();
-    }
-
-    /** The service wants more. Thread: any. */
-    void request(int messages) {
-        later(() -> {
-            requested += messages;
-            deliver();
-            readOn();
-        });
-    }
-
-    private void deliver() {
-        BridgeCall<?, ?> current = call;
-        if (current == null || answered) {
-            return;
-        }
-        while (requested > 0 && reader.hasNext()) {
-            requested--;
-            MessageReader.Frame frame = reader.next();
-            if (frame != null) {
-                current.message(frame);
-            }
-        }
-        if (inputEnded && !reader.hasNext() && !halfCloseReported) {
-            halfCloseReported = true;
-            if (reader.isPartial()) {
-                fail(Status.INTERNAL.withDescription("The request ends in the middle of a message"));
-            } else {
-                current.halfClosed();
-            }
-        }
-        if (!holdsAll) {
-            release(reader.bufferedBytes());
+        input().read(content.content());
+        if (content instanceof LastHttpContent) {
+            inputEnded = true;
+            countInFlight();
+            input().endOfRequest();
         }
     }
 
-    /** Gives back what is held beyond the bytes that wait. */
-    private void release(long waitingBytes) {
-        if (heldBytes > waitingBytes) {
-            bridge.budget().release(heldBytes - waitingBytes);
-            heldBytes = waitingBytes;
+    /**
+     * A call counts only from the end of its request to the end of the service's work, so a client cannot hold places by
+     * not sending or not reading. A stream may last for days, and the service limits how many there are.
+     */
+    private void countInFlight() {
+        if (call == null || call.isClosed() || !call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+            return;
         }
+        counted = bridge.inFlight().tryBegin(input().client().calls());
+        if (!counted) {
+            // A service acts on a single request only after the half-close, which it will not get.
+            String message = "Too many requests are in flight (requestsInFlightMax)";
+            call.abort(
+                    call.getMethodDescriptor().getType().clientSendsOneMessage()
+                            ? Errors.toGrpc(InFlight.overloaded(message))
+                            : call.overloaded(message));
+        }
+    }
+
+    private void uncount() {
+        if (counted) {
+            counted = false;
+            bridge.inFlight().end(input().client().calls());
+        }
+    }
+
+    @Override
+    public void resume() {
+        readOn();
+    }
+
+    @Override
+    public void reset() {
+        Resets.reset(context());
+        finished(Status.CANCELLED, false);
     }
 
     @Override
@@ -260,15 +227,8 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
     }
 
     private void readOn() {
-        if (!inputEnded && (answered || reader.wantsMore(READ_AHEAD_BYTES))) {
+        if (!inputEnded && (answered || input().wantsMore())) {
             context().read();
-        }
-    }
-
-    /** Ends the call from this side, against the service's will. */
-    private void fail(Status status) {
-        if (call != null) {
-            call.abort(status);
         }
     }
 
@@ -336,6 +296,8 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
             return;
         }
         answered = true;
+        uncount();
+        input().answered();
         write(last).addListener(done -> {
             if (done.isSuccess()) {
                 finished(status, true);
@@ -363,13 +325,9 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
             return;
         }
         finished = true;
-        release(0);
-        if (counted) {
-            bridge.inFlight().end();
-        }
-        if (call != null) {
-            call.ended(delivered);
-        }
+        uncount();
+        input().close();
+        input().ended(delivered);
         bridge.events()
                 .requestFinished(new RequestSummary(
                         methodName,
@@ -377,7 +335,7 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
                         status.getCode().value(),
                         0,
                         System.nanoTime() - startNanos,
-                        receivedBytes,
+                        input().receivedBytes(),
                         sentBytes));
     }
 
@@ -395,6 +353,15 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        // A stream that is not being read would stay open after the caller's reset.
+        if (event instanceof Http2ResetFrame) {
+            context.close();
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
     public void channelInactive(ChannelHandlerContext context) {
         finished(Status.CANCELLED, false);
         context.fireChannelInactive();
@@ -403,7 +370,6 @@ final class GrpcStream extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         // A reset by the caller, or bytes that are no HTTP: the end of this stream, not of the server.
-        finished(Status.CANCELLED, false);
-        context.close();
+        reset();
     }
 }

@@ -110,6 +110,11 @@ public final class MessageReader {
         return bufferedBytes;
     }
 
+    /** The memory that is allocated for the message that is not whole yet. */
+    public int partialCapacity() {
+        return message == null ? 0 : message.length;
+    }
+
     /** True if a whole message waits. */
     public boolean hasNext() {
         return !frames.isEmpty();

@@ -4,7 +4,7 @@ package io.omnirelay.transport.grpc.wire;
 public final class MetadataText {
     private MetadataText() {}
 
-    /** True for lower-case letters, digits, {@code -}, {@code _} and {@code .}, at least one. */
+    /** True for lower-case letters, digits, {@code -}, {@code _} and {@code .}, at least one before any {@code -bin}. */
     public static boolean isName(String name) {
         for (int i = 0; i < name.length(); i++) {
             char c = name.charAt(i);
@@ -12,7 +12,7 @@ public final class MetadataText {
                 return false;
             }
         }
-        return !name.isEmpty();
+        return !name.isEmpty() && !name.equals("-bin");
     }
 
     /** True for printable ASCII. */

@@ -1,0 +1,151 @@
+package io.omnirelay.transport.grpc;
+
+import io.grpc.Attributes;
+import io.grpc.Status;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2Connection;
+import io.netty.handler.codec.http2.Http2ConnectionAdapter;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Exception;
+import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
+import io.netty.handler.codec.http2.Http2Headers;
+import io.netty.handler.codec.http2.Http2LocalFlowController;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.call.CallStream;
+import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.ClientPools;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes the DATA frames of a connection on the gRPC port to a {@link CallStream} instead of to grpc-java, which would
+ * buffer partial messages without a limit across streams, and without a timeout.
+ *
+ * <p>Must be used on the connection's event loop.
+ */
+final class PortConnection extends Http2FrameListenerDecorator {
+    static final Attributes.Key<PortConnection> KEY = Attributes.Key.create("connection");
+
+    private final Http2ConnectionHandler http2;
+    private final ClientPools pools;
+    private final TransportLimits limits;
+    private final Http2Connection.PropertyKey streamKey;
+    private @Nullable CallStream opening;
+
+    private PortConnection(Http2ConnectionHandler http2, ClientPools pools, TransportLimits limits) {
+        super(http2.decoder().frameListener());
+        this.http2 = http2;
+        this.pools = pools;
+        this.limits = limits;
+        this.streamKey = http2.connection().newKey();
+    }
+
+    static PortConnection install(Http2ConnectionHandler http2, ClientPools pools, TransportLimits limits) {
+        PortConnection connection = new PortConnection(http2, pools, limits);
+        http2.decoder().frameListener(connection);
+        http2.connection().addListener(new Http2ConnectionAdapter() {
+            @Override
+            public void onStreamClosed(Http2Stream stream) {
+                CallStream closed = stream.removeProperty(connection.streamKey);
+                if (closed != null) {
+                    closed.close();
+                }
+            }
+        });
+        return connection;
+    }
+
+    /** Returns the stream whose headers grpc-java is processing. With a direct executor, it starts the call meanwhile. */
+    static CallStream opening(Attributes transport) {
+        return Objects.requireNonNull(Objects.requireNonNull(transport.get(KEY)).opening);
+    }
+
+    @Override
+    public void onHeadersRead(
+            ChannelHandlerContext ctx,
+            int streamId,
+            Http2Headers headers,
+            int streamDependency,
+            short weight,
+            boolean exclusive,
+            int padding,
+            boolean endStream)
+            throws Http2Exception {
+        Http2Stream stream = http2.connection().stream(streamId);
+        CallStream call = stream.getProperty(streamKey);
+        // grpc-java would take a client's trailers for a new call, and would never end the first one.
+        if (call == null) {
+            call = new CallStream(ctx.channel(), pools, limits, new StreamControl(ctx, stream));
+            stream.setProperty(streamKey, call);
+            call.open(ClientConnection.streamBytes(headers));
+            opening = call;
+            try {
+                super.onHeadersRead(ctx, streamId, headers, streamDependency, weight, exclusive, padding, endStream);
+            } finally {
+                opening = null;
+            }
+            if (!call.isStarted()) {
+                // grpc-java has refused the call itself.
+                call.answered();
+            }
+        }
+        if (endStream) {
+            call.endOfRequest();
+        }
+    }
+
+    @Override
+    public int onDataRead(ChannelHandlerContext ctx, int streamId, ByteBuf data, int padding, boolean endOfStream)
+            throws Http2Exception {
+        // Stream 0 has no call, so this only tells grpc-java's keep-alive that the connection is in use.
+        super.onDataRead(ctx, 0, Unpooled.EMPTY_BUFFER, 0, false);
+        int bytes = data.readableBytes();
+        CallStream call = http2.connection().stream(streamId).getProperty(streamKey);
+        if (call == null) {
+            return bytes + padding;
+        }
+        call.read(data);
+        if (endOfStream) {
+            call.endOfRequest();
+        }
+        return call.wantsMore() ? bytes + padding : padding;
+    }
+
+    private final class StreamControl implements CallStream.Transport {
+        private final ChannelHandlerContext ctx;
+        private final Http2Stream stream;
+
+        StreamControl(ChannelHandlerContext ctx, Http2Stream stream) {
+            this.ctx = ctx;
+            this.stream = stream;
+        }
+
+        @Override
+        public void resume() {
+            Http2LocalFlowController flow = http2.decoder().flowController();
+            try {
+                if (flow.consumeBytes(stream, flow.unconsumedBytes(stream))) {
+                    ctx.channel().flush();
+                }
+            } catch (Http2Exception e) {
+                http2.onError(ctx, true, e);
+            }
+        }
+
+        @Override
+        public void reset() {
+            // Unlike a plain reset, a stream error makes grpc-java cancel the call.
+            Exception cause = Status.CANCELLED.asException();
+            http2.onError(
+                    ctx,
+                    false,
+                    Http2Exception.streamError(stream.id(), Http2Error.CANCEL, cause, "The server has reset the stream"));
+            // Netty would keep the unsent data until the reset is written, which the client can prevent.
+            stream.close();
+        }
+    }
+}

@@ -1,0 +1,543 @@
+package io.omnirelay.transport.internal.call;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.grpc.Context;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.MethodDescriptor.MethodType;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.ErrorDetail.Applied;
+import io.omnirelay.transport.CallScheduler;
+import io.omnirelay.transport.DeepMessages;
+import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.internal.call.SharedPool.Claim;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The life cycle of a server call. Each transport extends this class with the way in which it writes a response.
+ *
+ * <p>The following holds whichever step fails:
+ *
+ * <ul>
+ *   <li>The client gets at most one status, from {@link #close} or from {@link #abort}.
+ *   <li>Once {@code startCall} has returned a listener, that listener gets exactly one of {@code onComplete} and
+ *       {@code onCancel}, as its last event. The call's context is cancelled before that.
+ *   <li>That event comes only after the transport has called {@link #ended}, so the response has left its buffers.
+ *   <li>The listener's methods run one at a time, in the call's context.
+ * </ul>
+ *
+ * <p>The transport may call this class from any thread. The service calls it from one thread at a time.
+ */
+public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
+    public static final String NO_REQUEST_MEMORY = "Too many request bytes are in flight (requestBodyBytesInFlightMax)";
+
+    private static final Logger LOG = LoggerFactory.getLogger(AbstractCall.class);
+
+    /** A request may grow by this much when it is parsed, however small the pool is. */
+    private static final long PARSED_BYTES_ALLOWED = 8 << 20;
+
+    private static final long RETRY_MS = 1_000;
+
+    /** A request message that has arrived, and is parsed when the service asks for it. */
+    public interface Request<Q> {
+        /** @throws RegistryException if the request is refused */
+        Q parse();
+
+        /** Runs after the listener has taken the message. */
+        default void taken() {}
+    }
+
+    private enum State {
+        OPEN,
+        CLOSED,
+        CANCELLED
+    }
+
+    private final MethodDescriptor<Q, R> method;
+    private final ServerCallHandler<Q, R> handler;
+    private final Context.CancellableContext context;
+    private final Executor executor;
+    private final Claim memory;
+    private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
+    private volatile boolean delivered;
+
+    /** Is also the lock for the fields of this group, which say what the listener has yet to be told. */
+    private final Queue<Request<Q>> inbox = new ArrayDeque<>(2);
+
+    private boolean running = true;
+    private boolean startDue = true;
+    private boolean readyDue;
+    private boolean halfCloseDue;
+    private boolean endDue;
+    private boolean ended;
+    private boolean received;
+    private long requested;
+
+    // Only the steps use these, and they run one at a time.
+    private ServerCall.@Nullable Listener<Q> listener;
+    private long parsedBytes;
+
+    // Only the service uses these.
+    private boolean headersSent;
+    private boolean messageSent;
+
+    /** @param memory holds the requests; is closed when the call has ended */
+    protected AbstractCall(
+            ServerMethodDefinition<Q, R> method, Context.CancellableContext context, Executor executor, Claim memory) {
+        this.method = method.getMethodDescriptor();
+        this.handler = method.getServerCallHandler();
+        this.context = context;
+        this.executor = CallScheduler.of(executor).forCall(this.method);
+        this.memory = memory;
+    }
+
+    // --- what a transport implements
+
+    protected abstract Metadata requestHeaders();
+
+    protected abstract void writeHeaders(Metadata headers);
+
+    protected abstract void writeMessage(R message);
+
+    /**
+     * Ends the response, and arranges for {@link #ended} to be called within a bounded time. If this throws, it is
+     * called again with an error.
+     */
+    protected abstract void writeStatus(Status status, Metadata trailers);
+
+    /** Ends the call without a status, drops what is unsent, and arranges for {@link #ended} to be called. */
+    protected abstract void reset();
+
+    /** The error for a service that has thrown an exception. */
+    protected StatusRuntimeException unexpected(Throwable failure) {
+        return failure instanceof StatusRuntimeException status
+                ? status
+                : Status.UNKNOWN
+                        .withDescription("Application error processing RPC")
+                        .asRuntimeException();
+    }
+
+    /** The error for a call that the executor has rejected. */
+    protected StatusRuntimeException rejected() {
+        return Status.UNAVAILABLE
+                .withDescription("The server is not accepting more requests")
+                .asRuntimeException();
+    }
+
+    protected StatusRuntimeException deadlineExceeded() {
+        return Status.DEADLINE_EXCEEDED
+                .withDescription("The call was not answered before its deadline")
+                .asRuntimeException();
+    }
+
+    // --- what a transport calls
+
+    /** Aborts the call when its deadline passes, or at once if it has passed. */
+    public final void enforceDeadline() {
+        if (context.getDeadline() != null) {
+            context.addListener(
+                    cancelled -> {
+                        if (context.cancellationCause() instanceof TimeoutException) {
+                            abort(deadlineExceeded());
+                        }
+                    },
+                    Runnable::run);
+        }
+    }
+
+    /** Starts the service. Must be called once, even if the call has already been aborted. */
+    public final void start() {
+        if (isClosed()) {
+            runSteps();
+        } else {
+            dispatch();
+        }
+    }
+
+    public final void receive(Request<Q> request) {
+        boolean surplus;
+        synchronized (inbox) {
+            surplus = received && method.getType().clientSendsOneMessage();
+            received = true;
+            if (!surplus && !isClosed()) {
+                inbox.add(request);
+            }
+        }
+        if (surplus) {
+            abort(invalid("The call has more than one request message"));
+        } else {
+            wake();
+        }
+    }
+
+    /** Reports that the client will send nothing more. */
+    public final void halfClose() {
+        if (method.getType() == MethodType.UNARY && !isClosed()) {
+            memory.pin();
+        }
+        memory.stopWaiting();
+        boolean missing;
+        synchronized (inbox) {
+            missing = !received && method.getType().clientSendsOneMessage();
+            halfCloseDue = !missing;
+        }
+        if (missing) {
+            abort(invalid("The call has no request message"));
+        } else {
+            wake();
+        }
+    }
+
+    /** Reports that {@link #isReady} may have become true. */
+    public final void ready() {
+        synchronized (inbox) {
+            readyDue = true;
+        }
+        wake();
+    }
+
+    /** Ends the call with an error that is not the service's. Does nothing if the call is closed. */
+    public final void abort(StatusRuntimeException error) {
+        if (state.compareAndSet(State.OPEN, State.CANCELLED)) {
+            context.cancel(error);
+            finish(error.getStatus(), Objects.requireNonNullElseGet(error.getTrailers(), Metadata::new));
+        }
+    }
+
+    /**
+     * Reports that the transport holds nothing more of the call.
+     *
+     * @param sent whether the whole response was passed to the network
+     */
+    public final void ended(boolean sent) {
+        if (markEnded(sent)) {
+            dispatch();
+        }
+    }
+
+    /** Like {@link #ended}, for a thread that may run the listener itself. */
+    protected final void endedOnThisThread(boolean sent) {
+        if (markEnded(sent)) {
+            runSteps();
+        }
+    }
+
+    private boolean markEnded(boolean sent) {
+        State last = state.updateAndGet(now -> now == State.CLOSED && sent ? now : State.CANCELLED);
+        if (last == State.CLOSED) {
+            context.cancel(null);
+        } else {
+            context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
+        }
+        synchronized (inbox) {
+            endDue |= !ended;
+            ended = true;
+            inbox.clear();
+            return tryRun();
+        }
+    }
+
+    /** Returns true once the status is decided. */
+    public final boolean isClosed() {
+        return state.get() != State.OPEN;
+    }
+
+    /** Describes an error, and whether the call may have had an effect. */
+    public final ErrorDetail.Builder error(ErrorCode code, String message, String hint) {
+        return RegistryException.detail(code, message, hint)
+                .setApplied(delivered ? Applied.APPLIED_UNKNOWN : Applied.APPLIED_NO);
+    }
+
+    /** The error for a malformed request. */
+    public final StatusRuntimeException invalid(String message) {
+        LOG.debug("Refused a request for {}: {}", method.getFullMethodName(), message);
+        return Errors.toGrpc(error(ErrorCode.INVALID_REQUEST, message, "Check how the client encodes its requests")
+                .build());
+    }
+
+    /** The error for a call for which there is no room. */
+    public final StatusRuntimeException overloaded(String message) {
+        // Clients repeat a call that fails with OVERLOADED, which is safe only if the service has not seen it.
+        return delivered
+                ? Status.UNAVAILABLE.withDescription(message).asRuntimeException()
+                : Errors.toGrpc(error(ErrorCode.OVERLOADED, message, "Try again later")
+                        .setRetryDelay(RegistryException.millis(RETRY_MS))
+                        .build());
+    }
+
+    /** Charges memory that {@link Request#parse} is about to use, or throws the error for the client. */
+    protected final void reserve(long bytes) {
+        if (parsedBytes + bytes > Math.max(PARSED_BYTES_ALLOWED, memory.poolCapacity() / 4 * 3)) {
+            throw Errors.toGrpc(error(
+                            ErrorCode.LIMIT_EXCEEDED,
+                            "The request has too many values for the memory of this node",
+                            "Send fewer values at once, or give the node a larger heap")
+                    .build());
+        }
+        if (!memory.tryAdd(bytes)) {
+            throw overloaded(NO_REQUEST_MEMORY);
+        }
+        parsedBytes += bytes;
+    }
+
+    /** Parses a message for {@link Request#parse}, or throws the error for the client. */
+    @SuppressWarnings("unchecked") // A prototype's builder makes messages of its own type.
+    protected final Q parse(ByteString bytes) {
+        if (!(method.getRequestMarshaller() instanceof PrototypeMarshaller<Q> marshaller)
+                || !(marshaller.getMessagePrototype() instanceof Message prototype)) {
+            return method.parseRequest(bytes.newInput());
+        }
+        reserve(ParsedSize.ofProtobuf(bytes, prototype.getDescriptorForType()));
+        try {
+            return (Q) DeepMessages.merge(bytes, prototype.newBuilderForType()).build();
+        } catch (IOException e) {
+            throw invalid("The request is not a valid "
+                    + prototype.getDescriptorForType().getFullName() + ": " + e.getMessage());
+        }
+    }
+
+    // --- what the service calls
+
+    @Override
+    public final void request(int numMessages) {
+        if (numMessages < 1) {
+            throw new IllegalArgumentException("numMessages must be positive, is " + numMessages);
+        }
+        synchronized (inbox) {
+            requested += numMessages;
+            if (!tryRun()) {
+                return;
+            }
+        }
+        dispatch();
+    }
+
+    @Override
+    public final void sendHeaders(Metadata headers) {
+        if (headersSent) {
+            throw new IllegalStateException("sendHeaders has already been called");
+        }
+        headersSent = true;
+        if (!isClosed()) {
+            writeHeaders(headers);
+        }
+    }
+
+    @Override
+    public final void sendMessage(R message) {
+        if (!headersSent) {
+            throw new IllegalStateException("sendHeaders has not been called");
+        }
+        if (isClosed()) {
+            return;
+        }
+        if (messageSent && method.getType().serverSendsOneMessage()) {
+            abort(internal("Too many responses", null));
+            return;
+        }
+        messageSent = true;
+        try {
+            writeMessage(message);
+        } catch (RuntimeException | Error e) {
+            abort(internal("The response cannot be encoded", e));
+            throwIfFatal(e);
+        }
+    }
+
+    @Override
+    public final void close(Status status, Metadata trailers) {
+        if (!isClosed() && status.isOk() && !messageSent && method.getType().serverSendsOneMessage()) {
+            abort(internal("Completed without a response", null));
+        } else if (state.compareAndSet(State.OPEN, State.CLOSED)) {
+            if (status.getCause() != null && status.getCode() == Status.Code.UNKNOWN) {
+                LOG.error("{} failed unexpectedly", method.getFullMethodName(), status.getCause());
+            }
+            finish(status, trailers);
+        }
+    }
+
+    private void finish(Status status, Metadata trailers) {
+        memory.awaitClient();
+        if (isCancelled()) {
+            synchronized (inbox) {
+                inbox.clear();
+            }
+        }
+        try {
+            writeStatus(status, trailers);
+        } catch (RuntimeException | Error e) {
+            state.set(State.CANCELLED);
+            try {
+                writeStatus(internal("The response cannot be encoded", e).getStatus(), new Metadata());
+            } catch (RuntimeException | Error again) {
+                reset();
+            }
+            throwIfFatal(e);
+        }
+    }
+
+    private StatusRuntimeException internal(String message, @Nullable Throwable cause) {
+        LOG.error("{}: {}", method.getFullMethodName(), message, cause);
+        return Status.INTERNAL.withDescription(message).asRuntimeException();
+    }
+
+    @Override
+    public final boolean isCancelled() {
+        return state.get() == State.CANCELLED;
+    }
+
+    @Override
+    public final MethodDescriptor<Q, R> getMethodDescriptor() {
+        return method;
+    }
+
+    // --- the steps, which call the listener
+
+    private void wake() {
+        synchronized (inbox) {
+            if (!tryRun()) {
+                return;
+            }
+        }
+        dispatch();
+    }
+
+    /** Returns true if the caller must run the steps. Call this with the lock. */
+    private boolean tryRun() {
+        if (running || !(endDue || (!isClosed() && (readyDue || (inbox.isEmpty() ? halfCloseDue : requested > 0))))) {
+            return false;
+        }
+        running = true;
+        return true;
+    }
+
+    private void dispatch() {
+        try {
+            executor.execute(this::runSteps);
+        } catch (RuntimeException e) {
+            // Only the listener's last event remains after the abort, and no other thread would deliver it.
+            abort(rejected());
+            runSteps();
+        }
+    }
+
+    private void runSteps() {
+        Throwable fatal = null;
+        Context previous = context.attach();
+        try {
+            for (Runnable step = nextStep(); step != null; step = nextStep()) {
+                try {
+                    step.run();
+                } catch (Throwable e) {
+                    fatal = isFatal(e) ? e : fatal;
+                    failed(e);
+                }
+            }
+        } finally {
+            context.detach(previous);
+        }
+        throwIfFatal(fatal);
+    }
+
+    private @Nullable Runnable nextStep() {
+        synchronized (inbox) {
+            if (endDue) {
+                endDue = false;
+                return this::notifyEnd;
+            }
+            // A call whose deadline has passed is about to be aborted, so the service need not work on it.
+            if (!isClosed() && !context.isCancelled()) {
+                if (startDue) {
+                    startDue = false;
+                    return () -> listener = Objects.requireNonNull(handler.startCall(this, requestHeaders()));
+                }
+                if (readyDue) {
+                    readyDue = false;
+                    return () -> listener().onReady();
+                }
+                if (requested > 0 && !inbox.isEmpty()) {
+                    requested--;
+                    Request<Q> request = inbox.remove();
+                    return () -> deliver(request);
+                }
+                if (halfCloseDue && inbox.isEmpty()) {
+                    halfCloseDue = false;
+                    return () -> listener().onHalfClose();
+                }
+            }
+            running = false;
+            return null;
+        }
+    }
+
+    private void deliver(Request<Q> request) {
+        Q message;
+        try {
+            message = request.parse();
+        } catch (RegistryException | StatusRuntimeException e) {
+            abort(Errors.toGrpc((Throwable) e));
+            return;
+        }
+        delivered = true;
+        listener().onMessage(message);
+        if (!method.getType().clientSendsOneMessage()) {
+            memory.subtract(parsedBytes);
+            parsedBytes = 0;
+        }
+        request.taken();
+    }
+
+    private void notifyEnd() {
+        ServerCall.Listener<Q> last = listener;
+        listener = null;
+        memory.close();
+        if (last != null && isCancelled()) {
+            last.onCancel();
+        } else if (last != null) {
+            last.onComplete();
+        }
+    }
+
+    private ServerCall.Listener<Q> listener() {
+        return Objects.requireNonNull(listener);
+    }
+
+    private void failed(Throwable failure) {
+        // A service that goes on after its caller has gone gets an exception from its stub, which is routine.
+        if (context.isCancelled() && failure instanceof StatusRuntimeException) {
+            LOG.debug("{} failed after the call was cancelled", method.getFullMethodName(), failure);
+        } else {
+            LOG.error("{} failed unexpectedly", method.getFullMethodName(), failure);
+        }
+        abort(unexpected(failure));
+    }
+
+    private static boolean isFatal(@Nullable Throwable failure) {
+        return failure instanceof VirtualMachineError && !(failure instanceof StackOverflowError);
+    }
+
+    private static void throwIfFatal(@Nullable Throwable failure) {
+        if (failure instanceof Error error && isFatal(error)) {
+            throw error;
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.omnirelay.transport.internal.call;
+
+import io.netty.channel.Channel;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
+import io.omnirelay.transport.internal.call.SharedPool.Claim;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** One connection's share of the pools. Thread-safe. */
+public final class ClientConnection {
+    private static final AttributeKey<ClientConnection> KEY = AttributeKey.valueOf(ClientConnection.class, "share");
+
+    /** Requests up to this size, such as keep-alives, are never refused for lack of memory. */
+    public static final int SMALL_REQUEST_BYTES = 4 << 10;
+
+    private static final int SMALL_BACKLOG_BYTES = 4 << 10;
+
+    /** The objects that an open stream needs, apart from its headers. */
+    private static final int STREAM_BYTES = 2 << 10;
+
+    private static final int HEADER_OVERHEAD_BYTES = 32;
+
+    private final ClientPools pools;
+    private final AtomicLong requestBytes = new AtomicLong();
+    private final AtomicLong streamBytes = new AtomicLong();
+    private final AtomicLong calls = new AtomicLong();
+
+    public ClientConnection(ClientPools pools) {
+        this.pools = pools;
+    }
+
+    /** Returns the share of a TCP or QUIC connection. Call this on its event loop. */
+    public static ClientConnection of(Channel connection, ClientPools pools) {
+        Attribute<ClientConnection> attribute = connection.attr(KEY);
+        if (attribute.get() == null) {
+            attribute.set(new ClientConnection(pools));
+        }
+        return attribute.get();
+    }
+
+    /** Returns a share that is never refused, for a stream that does not come from one of the server's listeners. */
+    public static ClientConnection unlimited() {
+        return new ClientConnection(ClientPools.of(Long.MAX_VALUE, Long.MAX_VALUE));
+    }
+
+    /** Estimates the memory of an open stream with these headers. */
+    public static long streamBytes(
+            Iterable<? extends Map.Entry<? extends CharSequence, ? extends CharSequence>> headers) {
+        long bytes = STREAM_BYTES;
+        for (Map.Entry<? extends CharSequence, ? extends CharSequence> header : headers) {
+            bytes += (long) header.getKey().length() + header.getValue().length() + HEADER_OVERHEAD_BYTES;
+        }
+        return bytes;
+    }
+
+    public Claim claimRequest(Runnable evicted) {
+        return pools.requests().claim(requestBytes, SMALL_REQUEST_BYTES, evicted);
+    }
+
+    public Claim claimStream(Runnable evicted) {
+        return pools.streams().claim(streamBytes, 0, evicted);
+    }
+
+    /** Returns a claim for output that the client has not read. */
+    public Claim claimBacklog(Runnable evicted) {
+        return pools.streams().claim(streamBytes, SMALL_BACKLOG_BYTES, evicted);
+    }
+
+    /** The number of the connection's calls that count as in flight. */
+    public AtomicLong calls() {
+        return calls;
+    }
+}

@@ -1,0 +1,30 @@
+package io.omnirelay.transport.internal.call;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http2.Http2ConnectionHandler;
+import io.netty.handler.codec.http2.Http2Error;
+import io.netty.handler.codec.http2.Http2Stream;
+import io.netty.handler.codec.http2.Http2StreamChannel;
+
+/** Resets request streams of the HTTPS port in a way that frees their unsent data at once. */
+public final class Resets {
+    private Resets() {}
+
+    /** Resets a stream of HTTP/2 or HTTP/3, or closes a connection of HTTP/1.1. Call this on the event loop. */
+    public static void reset(ChannelHandlerContext ctx) {
+        // Closing a stream of HTTP/2 is not enough. Netty sends no reset if the end of the response is queued, and it
+        // keeps the queued data until the reset is written, which a client that does not read can prevent.
+        if (ctx.channel() instanceof Http2StreamChannel channel) {
+            ChannelHandlerContext parent = channel.parent().pipeline().context(Http2ConnectionHandler.class);
+            if (parent != null && parent.handler() instanceof Http2ConnectionHandler codec) {
+                Http2Stream stream = codec.connection().stream(channel.stream().id());
+                if (stream != null) {
+                    codec.resetStream(parent, stream.id(), Http2Error.CANCEL.code(), parent.newPromise());
+                    stream.close();
+                    parent.channel().flush();
+                }
+            }
+        }
+        ctx.close();
+    }
+}

@@ -1,0 +1,244 @@
+package io.omnirelay.transport.internal.call;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Memory that all connections share, and that none of them can take from the others.
+ *
+ * <p>When the pool is seven eighths full, it evicts claims until it is three quarters full, starting with the
+ * connections that hold the most. A claim that waits for its client weighs more the longer it has waited, so a client
+ * gains nothing by spreading stalled streams over many connections. If eviction does not free enough, the last eighth
+ * is reserved for connections that hold little.
+ *
+ * <p>Thread-safe. Only eviction takes a lock.
+ */
+public final class SharedPool {
+    private static final long CLOSED = -1;
+
+    /** A claim that has waited this long for its client weighs twice its size. */
+    private static final long WAIT_UNIT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** The pause after a search that freed too little, so that searching does not occupy the I/O threads. */
+    private static final long SEARCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+
+    private final long capacity;
+    private final long protectedWeight;
+    private final AtomicLong used = new AtomicLong();
+    private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
+    private volatile long nextSearchNanos = System.nanoTime();
+
+    /** @param protectedWeight the claims of a connection are not evicted while they weigh at most this much together */
+    public SharedPool(long capacity, long protectedWeight) {
+        this.capacity = capacity;
+        this.protectedWeight = protectedWeight;
+    }
+
+    /**
+     * Applies the reserve to a pool of any unit.
+     *
+     * @param total what all connections would hold
+     * @param own   what the asking connection would hold
+     */
+    public static boolean admits(long capacity, long total, long own) {
+        return total <= capacity - capacity / 8 || (total <= capacity && own <= Math.max(1, (capacity - total) / 16));
+    }
+
+    public long capacity() {
+        return capacity;
+    }
+
+    public long used() {
+        return used.get();
+    }
+
+    /**
+     * Returns an empty claim.
+     *
+     * @param held      the sum of the connection's claims in this pool
+     * @param freeBytes the claim is not charged, and so cannot be refused, while it is at most this large
+     * @param evicted   frees the memory after the pool has closed the claim; runs on any thread and must not block
+     */
+    public Claim claim(AtomicLong held, long freeBytes, Runnable evicted) {
+        return new Claim(held, freeBytes, evicted);
+    }
+
+    private boolean needsEviction() {
+        return used.get() > capacity - capacity / 8 && System.nanoTime() - nextSearchNanos >= 0;
+    }
+
+    private void evict() {
+        List<Claim> victims = new ArrayList<>();
+        synchronized (this) {
+            if (!needsEviction()) {
+                return;
+            }
+            long target = capacity - capacity / 4;
+            for (Candidate candidate : candidates()) {
+                if (used.get() <= target || candidate.weight() <= protectedWeight) {
+                    break;
+                }
+                if (!candidate.claim().isAlone() && candidate.claim().close()) {
+                    victims.add(candidate.claim());
+                }
+            }
+            if (used.get() > capacity - capacity / 8) {
+                nextSearchNanos = System.nanoTime() + SEARCH_PAUSE_NANOS;
+            }
+        }
+        victims.forEach(victim -> victim.evicted.run());
+    }
+
+    private record Candidate(Claim claim, long weight) {}
+
+    /** Returns the claims in the order of eviction. Each is weighed together with its connection's lighter claims. */
+    private List<Candidate> candidates() {
+        long now = System.nanoTime();
+        List<Candidate> candidates = new ArrayList<>();
+        for (Claim claim : claims) {
+            long weight = claim.weight(now);
+            if (weight > 0) {
+                candidates.add(new Candidate(claim, weight));
+            }
+        }
+        Comparator<Candidate> byWeight = Comparator.comparingLong(Candidate::weight);
+        candidates.sort(byWeight);
+        Map<AtomicLong, Long> sums = new IdentityHashMap<>();
+        candidates.replaceAll(one -> new Candidate(one.claim(), sums.merge(one.claim().held, one.weight(), Long::sum)));
+        candidates.sort(byWeight.reversed());
+        return candidates;
+    }
+
+    /** The bytes that one stream holds in the pool. */
+    public final class Claim {
+        private final AtomicLong held;
+        private final long freeBytes;
+        private final Runnable evicted;
+        private final AtomicLong amount = new AtomicLong();
+        private volatile boolean listed;
+        private volatile boolean pinned;
+        private volatile boolean waiting;
+        private volatile long waitingSinceNanos;
+
+        private Claim(AtomicLong held, long freeBytes, Runnable evicted) {
+            this.held = held;
+            this.freeBytes = freeBytes;
+            this.evicted = evicted;
+        }
+
+        /** Returns false, and adds nothing, if there is no room or the claim is closed. */
+        public boolean tryAdd(long bytes) {
+            long now = change(bytes);
+            if (now <= freeBytes) {
+                return now != CLOSED;
+            }
+            if (!listed) {
+                listed = true;
+                claims.add(this);
+            }
+            if (needsEviction()) {
+                evict();
+            }
+            if (amount.get() == CLOSED) {
+                claims.remove(this);
+                return false;
+            }
+            if (admits(capacity, used.get(), held.get()) || isAlone()) {
+                return true;
+            }
+            change(-bytes);
+            return false;
+        }
+
+        /** Like {@link #tryAdd}, but evicts this claim if there is no room. */
+        public boolean addOrEvict(long bytes) {
+            if (tryAdd(bytes)) {
+                return true;
+            }
+            if (close()) {
+                evicted.run();
+            }
+            return false;
+        }
+
+        public void subtract(long bytes) {
+            change(-bytes);
+        }
+
+        /** Protects the claim from eviction, which would free nothing while the service works on the request. */
+        public void pin() {
+            pinned = true;
+        }
+
+        /** Records that from now on, only the client can bring the stream closer to its end. */
+        public void awaitClient() {
+            waitingSinceNanos = System.nanoTime();
+            waiting = true;
+            pinned = false;
+        }
+
+        /** Records that the client has done its part. */
+        public void stopWaiting() {
+            waiting = false;
+        }
+
+        /** Releases everything. Returns false if the claim was already closed. */
+        public boolean close() {
+            long before = amount.getAndSet(CLOSED);
+            if (before == CLOSED) {
+                return false;
+            }
+            charge(-charged(before));
+            if (listed) {
+                claims.remove(this);
+            }
+            return true;
+        }
+
+        long poolCapacity() {
+            return capacity;
+        }
+
+        /** The only claim may exceed the capacity. Otherwise a small pool would refuse a valid request forever. */
+        private boolean isAlone() {
+            return used.get() == amount.get();
+        }
+
+        private long change(long bytes) {
+            while (true) {
+                long before = amount.get();
+                if (before == CLOSED) {
+                    return CLOSED;
+                }
+                long after = Math.max(0, before + bytes);
+                if (amount.compareAndSet(before, after)) {
+                    charge(charged(after) - charged(before));
+                    return after;
+                }
+            }
+        }
+
+        private long charged(long bytes) {
+            return bytes > freeBytes ? bytes : 0;
+        }
+
+        private void charge(long bytes) {
+            if (bytes != 0) {
+                held.addAndGet(bytes);
+                used.addAndGet(bytes);
+            }
+        }
+
+        private long weight(long nowNanos) {
+            long waited = waiting ? Math.max(0, nowNanos - waitingSinceNanos) / WAIT_UNIT_NANOS : 0;
+            return pinned ? 0 : charged(amount.get()) * (1 + waited);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.omnirelay.transport.internal.call;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.omnirelay.transport.internal.call.SharedPool.Claim;
+
+/**
+ * Charges what waits for the socket of an HTTP/2 connection. Flow control does not apply to refusals, resets and
+ * acknowledgements, so they pile up there if the client keeps sending but does not read. Eviction closes the connection.
+ */
+public final class UnreadOutput extends ChannelInboundHandlerAdapter {
+    private final Claim memory;
+    private long chargedBytes;
+
+    public UnreadOutput(Channel connection, ClientPools pools) {
+        // An ordinary close would wait for the open streams, and for the client to read.
+        Runnable close = () -> connection.unsafe().close(connection.newPromise());
+        this.memory = ClientConnection.of(connection, pools)
+                .claimBacklog(() -> connection.eventLoop().execute(close));
+        connection.closeFuture().addListener(closed -> memory.close());
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext ctx) {
+        ctx.fireChannelReadComplete();
+        update(ctx.channel());
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext ctx) {
+        if (ctx.channel().isWritable()) {
+            update(ctx.channel());
+        }
+        ctx.fireChannelWritabilityChanged();
+    }
+
+    private void update(Channel connection) {
+        long bytes = connection.isActive() ? connection.bytesBeforeWritable() : 0;
+        if (bytes > chargedBytes) {
+            if (chargedBytes == 0) {
+                memory.awaitClient();
+            }
+            memory.addOrEvict(bytes - chargedBytes);
+        } else if (bytes < chargedBytes) {
+            memory.subtract(chargedBytes - bytes);
+        }
+        chargedBytes = bytes;
+    }
+}

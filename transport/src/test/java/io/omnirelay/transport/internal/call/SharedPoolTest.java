@@ -1,0 +1,67 @@
+package io.omnirelay.transport.internal.call;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.omnirelay.transport.internal.call.SharedPool.Claim;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class SharedPoolTest {
+    private final SharedPool pool = new SharedPool(8_000, 0);
+    private final AtomicLong greedy = new AtomicLong();
+    private final AtomicLong modest = new AtomicLong();
+    private final List<AtomicLong> evicted = new ArrayList<>();
+
+    private Claim claim(AtomicLong holder) {
+        return pool.claim(holder, 10, () -> evicted.add(holder));
+    }
+
+    @Test
+    void fullPool_evictsFromTheLargestHolder_evenIfItsClaimsAreSmaller() {
+        for (int i = 0; i < 70; i++) {
+            assertThat(claim(greedy).tryAdd(100)).isTrue();
+        }
+
+        assertThat(claim(modest).tryAdd(500)).isTrue();
+
+        assertThat(evicted).hasSize(15).containsOnly(greedy);
+        assertThat(pool.used()).isEqualTo(6_000);
+    }
+
+    @Test
+    void pinnedClaims_stay_andSmallClaimsAreFree() {
+        for (int i = 0; i < 70; i++) {
+            Claim claim = claim(greedy);
+            claim.pin();
+            assertThat(claim.tryAdd(100)).isTrue();
+        }
+
+        assertThat(claim(greedy).tryAdd(100)).isFalse();
+        assertThat(claim(greedy).tryAdd(10)).isTrue();
+        assertThat(pool.used()).isEqualTo(7_000);
+    }
+
+    @Test
+    void reserve_admitsOnlyHoldersOfLittle() {
+        assertThat(SharedPool.admits(8_192, 7_168, 7_168)).isTrue();
+        assertThat(SharedPool.admits(8_192, 7_169, 1_024)).isFalse();
+        assertThat(SharedPool.admits(8_192, 7_169, 50)).isTrue();
+        assertThat(SharedPool.admits(8_192, 8_192, 1)).isTrue();
+        assertThat(SharedPool.admits(8_192, 8_193, 1)).isFalse();
+    }
+
+    @Test
+    void closedClaim_holdsNothing_whateverHappensLater() {
+        Claim claim = claim(modest);
+        assertThat(claim.tryAdd(9_000)).as("the only claim").isTrue();
+
+        claim.close();
+        claim.subtract(100);
+
+        assertThat(claim.tryAdd(100)).isFalse();
+        assertThat(pool.used()).isZero();
+        assertThat(modest).hasValue(0);
+    }
+}
