@@ -24,12 +24,21 @@ final class RepeatedLines extends UnsynchronizedAppenderBase<ILoggingEvent> {
     private static final int KINDS_MAX = 1_000;
     private static final int KEY_CHARS_MAX = 160;
 
-    /** Libraries put counters and ports into the message itself. */
-    private static final Pattern NUMBERS = Pattern.compile("\\d+");
+    /** Further kinds of one logger count as a single kind, since its messages may vary in ways that no pattern knows. */
+    static final int KINDS_PER_LOGGER_MAX = 20;
+
+    private static final int SCANNED_CHARS_MAX = 2_000;
+
+    /** Libraries put counters, addresses, ids and quoted input into the message itself. */
+    private static final Pattern VARIABLE = Pattern.compile("\\b(?:[A-Za-z_]*+\\d\\w*+|\\p{XDigit}{4,})\\b|\"[^\"]*\"");
 
     private final List<Appender<ILoggingEvent>> appenders;
     private final Executor afterMinute;
-    private final Map<String, Minute> minutes = new HashMap<>();
+    private final Map<Kind, Minute> minutes = new HashMap<>();
+    private final Map<String, Integer> kindsOfSource = new HashMap<>();
+
+    /** @param source the level and the logger */
+    private record Kind(String source, String text) {}
 
     /** The lines of one kind in the current minute. */
     private static final class Minute {
@@ -56,21 +65,41 @@ final class RepeatedLines extends UnsynchronizedAppenderBase<ILoggingEvent> {
         }
     }
 
-    private static String kindOf(ILoggingEvent event) {
+    private static Kind kindOf(ILoggingEvent event) {
         // Numbers are removed before the text is cut, or a counter with one more digit would make a new kind.
-        String text = NUMBERS.matcher(String.valueOf(event.getMessage())).replaceAll("");
-        return event.getLevel() + event.getLoggerName() + text.substring(0, Math.min(text.length(), KEY_CHARS_MAX));
+        String text = VARIABLE.matcher(cut(String.valueOf(event.getMessage()), SCANNED_CHARS_MAX))
+                .replaceAll("");
+        return new Kind(event.getLevel() + event.getLoggerName(), cut(text, KEY_CHARS_MAX));
     }
 
-    private synchronized boolean admits(String kind, ILoggingEvent event) {
+    private static String cut(String text, int charsMax) {
+        return text.substring(0, Math.min(text.length(), charsMax));
+    }
+
+    /** Returns the kind itself if it is known or there is room for it, and otherwise a broader one. */
+    private Kind bounded(Kind kind) {
+        if (minutes.containsKey(kind)) {
+            return kind;
+        }
+        if (minutes.size() >= KINDS_MAX) {
+            return new Kind("", "");
+        }
+        return kindsOfSource.getOrDefault(kind.source(), 0) < KINDS_PER_LOGGER_MAX ? kind : new Kind(kind.source(), "");
+    }
+
+    private Minute begin(Kind kind) {
+        Minute minute = new Minute();
+        minutes.put(kind, minute);
+        kindsOfSource.merge(kind.source(), 1, Integer::sum);
+        afterMinute.execute(() -> end(kind));
+        return minute;
+    }
+
+    private synchronized boolean admits(Kind exact, ILoggingEvent event) {
+        Kind kind = bounded(exact);
         Minute minute = minutes.get(kind);
         if (minute == null) {
-            if (minutes.size() == KINDS_MAX) {
-                return true;
-            }
-            minute = new Minute();
-            minutes.put(kind, minute);
-            afterMinute.execute(() -> end(kind));
+            minute = begin(kind);
         }
         if (minute.allowed > 0) {
             minute.allowed--;
@@ -81,16 +110,14 @@ final class RepeatedLines extends UnsynchronizedAppenderBase<ILoggingEvent> {
         return false;
     }
 
-    private void end(String kind) {
+    private void end(Kind kind) {
         Minute ended;
         synchronized (this) {
             ended = minutes.remove(kind);
+            kindsOfSource.computeIfPresent(kind.source(), (source, count) -> count > 1 ? count - 1 : null);
             if (ended != null && ended.dropped > 0) {
                 // While the flood lasts, only its summaries are written.
-                Minute next = new Minute();
-                next.allowed = 0;
-                minutes.put(kind, next);
-                afterMinute.execute(() -> end(kind));
+                begin(kind).allowed = 0;
             }
         }
         if (ended != null) {

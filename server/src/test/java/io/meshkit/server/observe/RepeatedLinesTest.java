@@ -9,6 +9,8 @@ import ch.qos.logback.core.read.ListAppender;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -71,6 +73,37 @@ class RepeatedLinesTest {
         }
 
         assertThat(minute()).hasSize(RepeatedLines.BURST + 1);
+    }
+
+    @Test
+    void linesThatDifferInAddressesOrIds_areOfOneKind() {
+        Random random = new Random(1);
+        for (int i = 0; i < 500; i++) {
+            String address = Integer.toHexString(random.nextInt() | 1 << 30);
+            UUID id = new UUID(random.nextLong(), random.nextLong());
+            log(Level.ERROR, "Task@" + address + " of " + id + " failed for \"" + word(random) + "\"", 1);
+        }
+
+        assertThat(minute()).hasSize(RepeatedLines.BURST + 1);
+    }
+
+    @Test
+    void linesOfOneLogger_areBounded_howeverTheyDiffer() {
+        Random random = new Random(1);
+        for (int i = 0; i < 5_000; i++) {
+            log(Level.WARN, "no header " + word(random), 1);
+        }
+        log(Level.ERROR, "the disk is full", 1);
+
+        assertThat(minute())
+                .hasSize(RepeatedLines.KINDS_PER_LOGGER_MAX + RepeatedLines.BURST + 2)
+                .contains("the disk is full 1");
+    }
+
+    private static String word(Random random) {
+        StringBuilder word = new StringBuilder();
+        random.ints(8, 'g', 'z').forEach(word::appendCodePoint);
+        return word.toString();
     }
 
     @Test
