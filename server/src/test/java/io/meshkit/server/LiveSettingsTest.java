@@ -162,7 +162,9 @@ class LiveSettingsTest {
         return switch (setting.type()) {
             case NUMBER -> {
                 long standard = Long.parseLong(String.valueOf(setting.standard()));
-                yield Long.toString(standard == setting.max() ? standard - 1 : standard + 1);
+                // A default of 0 can stand for a small number that depends on the machine.
+                long other = standard == 0 ? setting.max() : standard + 1;
+                yield Long.toString(standard == setting.max() ? standard - 1 : other);
             }
             case SWITCH -> Boolean.toString(!Boolean.parseBoolean(setting.standard()));
             case CHOICE ->

@@ -1,187 +1,142 @@
 package io.meshkit.server.admission;
 
-import com.codahale.metrics.Gauge;
+import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
-import io.grpc.MethodDescriptor;
 import io.meshkit.api.RegistryException;
-import io.meshkit.options.Scope;
 import io.meshkit.v1.AdmissionCapacity;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
-/** Admits calls, or says when to try again. Thread: any number. */
+/** Keeps the accounts of a node's clients, and admits calls or says when to try again. Thread-safe. */
 public final class Admission {
     /** Identities tracked at a time; beyond that, idle ones are dropped, which costs them nothing. */
     static final int IDENTITIES_MAX = 10_000;
 
-    /** The retry delay where no rate says when there is room. */
-    private static final long CONCURRENCY_RETRY_MS = 50;
-
-    /** So many {@link Overdue} calls of an identity are still served, so that a flood does not cause refusals for others. */
-    static final int OVERDUE_PER_SECOND = 10;
+    /** The heap that the transport, the interceptors and the thread or the watcher of a call take. */
+    static final int CALL_BYTES = 3 << 10;
 
     private static final long OVERDUE_RETRY_MS = 1_000;
 
-    private final Supplier<AdmissionLimits> limits;
-    private final LongSupplier nanoTime;
+    final Supplier<AdmissionLimits> limits;
+    final LongSupplier nanoTime;
+    final TurnQueue lists;
+
+    /** Separate from the lists, which would otherwise wait for seconds. */
+    final TurnQueue scans;
+
     private final Refusals refusals;
-    private final Map<String, Identity> identities = new ConcurrentHashMap<>();
-    private final AtomicInteger calls = new AtomicInteger();
-
-    /** How admission treats a call. */
-    public enum Kind {
-        ORDINARY,
-        /** A stream without an end: counts towards the rate, but not as a call being answered. */
-        WATCH,
-        /** A keep-alive or administration: no rate, and a reserved share of the calls. */
-        RESERVED;
-
-        private static final String KEEP_ALIVE = "meshkit.v1.LeaseService/KeepAlive";
-
-        /** @param scopes by full method name */
-        static Kind of(MethodDescriptor<?, ?> method, Map<String, Scope> scopes) {
-            if (isKeepAlive(method) || scopes.get(method.getFullMethodName()) == Scope.SCOPE_ADMIN) {
-                return RESERVED;
-            }
-            return method.getType().serverSendsOneMessage() ? ORDINARY : WATCH;
-        }
-
-        static boolean isKeepAlive(MethodDescriptor<?, ?> method) {
-            return method.getFullMethodName().equals(KEEP_ALIVE);
-        }
-    }
-
-    /** One admitted call. Closing it again does nothing. */
-    public interface Permit extends AutoCloseable {
-        @Override
-        void close();
-    }
-
-    /** @param limits that the bucket was made for */
-    private record Rate(AdmissionLimits limits, @Nullable TokenBucket bucket) {
-        static Rate of(AdmissionLimits limits, long nowNanos) {
-            return new Rate(
-                    limits,
-                    limits.identityOpsPerSecond() == 0
-                            ? null
-                            : new TokenBucket(limits.identityOpsPerSecond(), limits.identityBurstOps(), nowNanos));
-        }
-
-        /** @return 0, or the nanoseconds until there is room */
-        long take(long nowNanos) {
-            return bucket == null ? 0 : bucket.take(nowNanos);
-        }
-    }
-
-    private static final class Identity {
-        final AtomicInteger calls = new AtomicInteger();
-        final TokenBucket overdue;
-        volatile Rate rate;
-
-        Identity(AdmissionLimits limits, long nowNanos) {
-            this.overdue = new TokenBucket(OVERDUE_PER_SECOND, OVERDUE_PER_SECOND, nowNanos);
-            this.rate = Rate.of(limits, nowNanos);
-        }
-
-        /** Changed limits begin with a full bucket. */
-        Rate rate(AdmissionLimits limits, long nowNanos) {
-            Rate known = rate;
-            if (!known.limits().equals(limits)) {
-                known = Rate.of(limits, nowNanos);
-                rate = known;
-            }
-            return known;
-        }
-    }
+    private final Counter refusedWatches;
+    private final Map<String, Account> accounts = new ConcurrentHashMap<>();
+    private final AtomicLongArray totals = new AtomicLongArray(Pool.SLOTS);
 
     public Admission(Supplier<AdmissionLimits> limits, LongSupplier nanoTime, MetricRegistry metrics) {
         this.limits = limits;
         this.nanoTime = nanoTime;
         this.refusals = new Refusals(metrics);
-        metrics.register("meshkit_admission_calls", (Gauge<Integer>) calls::get);
-        metrics.register("meshkit_admission_identities", (Gauge<Integer>) identities::size);
+        this.refusedWatches = metrics.counter("meshkit_watch_refused_total");
+        this.lists = TurnQueue.ofLists(() -> limits.get().listsMax(), nanoTime, metrics);
+        this.scans = TurnQueue.ofLists(() -> limits.get().listsMax(), nanoTime, metrics);
+        metrics.registerGauge("meshkit_admission_calls", () -> total(Resource.CALLS));
+        metrics.registerGauge("meshkit_admission_identities", accounts::size);
+        metrics.registerGauge("meshkit_admission_lists_waiting", () -> lists.waiting() + scans.waiting());
+        metrics.registerGauge("meshkit_admission_memory_bytes", () -> total(Resource.MEMORY));
+        metrics.registerGauge(
+                "meshkit_admission_memory_bytes_max", () -> limits.get().memoryBytesMax());
+        metrics.registerGauge("meshkit_admission_unsent_bytes", () -> total(Resource.RESPONSES));
+        metrics.registerGauge(
+                "meshkit_admission_unsent_bytes_max", () -> limits.get().unsentBytesMax());
     }
 
     /**
-     * @param principal authenticated
-     * @return to be closed when the call is over
-     * @throws RegistryException OVERLOADED with the time after which to try again; nothing was counted
+     * Admits a call, and charges what every call costs.
+     *
+     * @param identity        authenticated
+     * @param isAdministrator asked only when the other pools are full
+     * @return to be closed when the call has ended
+     * @throws RegistryException OVERLOADED with the time after which to try again; nothing was charged
      */
-    public Permit admit(String principal, Kind kind) {
+    public Permit admit(String identity, BooleanSupplier isAdministrator, String method, CallKind kind) {
         AdmissionLimits now = limits.get();
-        Identity identity = identities.computeIfAbsent(principal, name -> identity(now));
-        if (kind != Kind.RESERVED) {
-            long nanos = nanoTime.getAsLong();
-            if (Overdue.isCurrentTask() && identity.overdue.take(nanos) > 0) {
-                throw refusals.jittered("cpu", "too many calls are waiting for the CPU of this node", OVERDUE_RETRY_MS);
-            }
-            long waitNanos = identity.rate(now, nanos).take(nanos);
-            if (waitNanos > 0) {
-                throw refusals.of(
-                        "rate",
-                        principal + " makes more than " + now.identityOpsPerSecond() + " calls per second",
-                        1 + TimeUnit.NANOSECONDS.toMillis(waitNanos));
-            }
+        Account account = account(identity, now);
+        if (!kind.hasPriority()) {
+            checkRate(account, now);
         }
-        if (kind == Kind.WATCH) {
-            return () -> {};
-        }
-        int identityMax = kind == Kind.RESERVED ? now.identityCallsWithReserveMax() : now.identityCallsMax();
-        take(identity.calls, identityMax, "identity", principal + " has " + identityMax + " calls in flight");
+        Permit permit = new Permit(this, account, method, kind, isAdministrator);
         try {
-            take(
-                    calls,
-                    kind == Kind.RESERVED ? now.callsMax() : now.ordinaryCallsMax(),
-                    "node",
-                    "this node has reached its limit of calls in flight");
+            permit.charge(kind.resource, 1);
+            int callsMax = kind.hasPriority() ? now.identityCallsWithReserveMax() : now.identityCallsMax();
+            if (!kind.isStream() && account.held(Resource.CALLS) > callsMax) {
+                throw refusals.jittered(
+                        "identity", identity + " has " + callsMax + " calls in flight", Resource.CALLS.retryMs);
+            }
+            permit.charge(Resource.MEMORY, CALL_BYTES);
         } catch (RegistryException e) {
-            identity.calls.decrementAndGet();
+            permit.close();
             throw e;
         }
-        AtomicBoolean over = new AtomicBoolean();
-        return () -> {
-            if (over.compareAndSet(false, true)) {
-                calls.decrementAndGet();
-                identity.calls.decrementAndGet();
-            }
-        };
+        return permit;
+    }
+
+    private void checkRate(Account account, AdmissionLimits now) {
+        long nanos = nanoTime.getAsLong();
+        if (Overdue.isCurrentTask() && account.overdue.take(nanos) > 0) {
+            throw refusals.jittered("cpu", "too many calls are waiting for the CPU of this node", OVERDUE_RETRY_MS);
+        }
+        long waitNanos = account.takeFromRate(now, nanos);
+        if (waitNanos > 0) {
+            throw refusals.of(
+                    "rate",
+                    account.identity + " makes more than " + now.identityOpsPerSecond() + " calls per second",
+                    1 + TimeUnit.NANOSECONDS.toMillis(waitNanos));
+        }
+    }
+
+    /** The error for an identity that may not have more of the resource. It does not name other identities. */
+    RegistryException refusal(Account account, Resource resource) {
+        if (resource == Resource.WATCHES) {
+            refusedWatches.inc();
+        }
+        long percent = 100 * account.held(resource) / Math.max(1, total(resource));
+        return refusals.jittered(
+                resource.label,
+                "this node has reached its limit of " + resource.description + ", and " + account.identity + " holds "
+                        + Math.min(100, percent) + "% of that",
+                "try again after the delay; " + resource.hint,
+                resource.retryMs);
+    }
+
+    /** What all identities together hold. */
+    long total(Resource resource) {
+        return Account.sum(totals, resource);
     }
 
     /** The calls in flight now, and the limits. */
     public AdmissionCapacity capacity() {
         AdmissionLimits now = limits.get();
         return AdmissionCapacity.newBuilder()
-                .setCalls(calls.get())
+                .setCalls(total(Resource.CALLS))
                 .setCallsMax(now.callsMax())
                 .setOrdinaryCallsMax(now.ordinaryCallsMax())
                 .setIdentityCallsMax(now.identityCallsMax())
                 .setIdentityOpsPerSecond(now.identityOpsPerSecond())
-                .setIdentities(identities.size())
+                .setIdentities(accounts.size())
                 .build();
     }
 
-    private void take(AtomicInteger count, int max, String limit, String message) {
-        if (count.incrementAndGet() > max) {
-            count.decrementAndGet();
-            throw refusals.jittered(limit, message, CONCURRENCY_RETRY_MS);
+    private Account account(String identity, AdmissionLimits now) {
+        Account known = accounts.get(identity);
+        if (known != null) {
+            return known;
         }
-    }
-
-    private Identity identity(AdmissionLimits now) {
         long nanos = nanoTime.getAsLong();
-        if (identities.size() >= IDENTITIES_MAX) {
-            identities.values().removeIf(known -> known.calls.get() == 0 && isIdle(known.rate, nanos));
+        if (accounts.size() >= IDENTITIES_MAX) {
+            accounts.values().removeIf(account -> account.isIdle(nanos));
         }
-        return new Identity(now, nanos);
-    }
-
-    private static boolean isIdle(Rate rate, long nowNanos) {
-        return rate.bucket() == null || rate.bucket().isFull(nowNanos);
+        return accounts.computeIfAbsent(identity, name -> new Account(name, totals, now, nanos));
     }
 }

@@ -1,27 +1,31 @@
 package io.meshkit.server.admission;
 
-import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
-import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.Context;
+import io.grpc.Contexts;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
-import io.grpc.Status;
 import io.meshkit.api.RegistryException;
-import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
+import io.meshkit.options.Scope;
 import io.omnirelay.transport.Errors;
+import java.time.InstantSource;
 import java.util.Map;
 
-/** Applies the limits of admission to every call that has a principal. Thread: any number. */
+/** Admits every call that has a principal, and closes its permit when it ends. Thread-safe. */
 public final class AdmissionInterceptor implements ServerInterceptor {
     private final Admission admission;
     private final Map<String, Scope> scopes;
+    private final InstantSource clock;
+    private final StalledStreams stalled;
 
-    /** @param scopes by full method name: RPCs of SCOPE_ADMIN may use the reserve */
-    public AdmissionInterceptor(Admission admission, Map<String, Scope> scopes) {
+    /** @param scopes by full method name */
+    public AdmissionInterceptor(Admission admission, Map<String, Scope> scopes, InstantSource clock) {
         this.admission = admission;
         this.scopes = Map.copyOf(scopes);
+        this.clock = clock;
+        this.stalled = new StalledStreams(admission.nanoTime);
     }
 
     @Override
@@ -32,54 +36,33 @@ public final class AdmissionInterceptor implements ServerInterceptor {
             // A health check: it is answered from memory.
             return next.startCall(call, headers);
         }
-        Admission.Permit permit;
+        CallKind kind = CallKind.of(call.getMethodDescriptor(), scopes);
+        Permit permit;
         try {
-            permit = admission.admit(principal.name(), Admission.Kind.of(call.getMethodDescriptor(), scopes));
+            permit = admission.admit(
+                    principal.name(),
+                    () -> principal.holds(Scope.SCOPE_ADMIN, clock.millis()),
+                    call.getMethodDescriptor().getFullMethodName(),
+                    kind);
         } catch (RegistryException e) {
             return Errors.refuse(call, e);
         }
+        boolean started = false;
         try {
-            return new Listening<>(next.startCall(new Closing<>(call, permit), headers), permit);
-        } catch (RuntimeException e) {
-            permit.close();
-            throw e;
-        }
-    }
-
-    private static final class Closing<Q, R> extends SimpleForwardingServerCall<Q, R> {
-        private final Admission.Permit permit;
-
-        Closing(ServerCall<Q, R> call, Admission.Permit permit) {
-            super(call);
-            this.permit = permit;
-        }
-
-        @Override
-        public void close(Status status, Metadata trailers) {
-            permit.close();
-            super.close(status, trailers);
-        }
-    }
-
-    /** For calls that end without an answer. */
-    private static final class Listening<Q> extends SimpleForwardingServerCallListener<Q> {
-        private final Admission.Permit permit;
-
-        Listening(ServerCall.Listener<Q> listener, Admission.Permit permit) {
-            super(listener);
-            this.permit = permit;
-        }
-
-        @Override
-        public void onCancel() {
-            permit.close();
-            super.onCancel();
-        }
-
-        @Override
-        public void onComplete() {
-            permit.close();
-            super.onComplete();
+            ChargedCall<Q, R> charged = kind.isStream()
+                    ? new ChargedStream<>(call, permit, stalled, ChargedStream.windowBytes(admission))
+                    : new ChargedUnaryCall<>(call, permit, stalled);
+            if (!permit.tryCharge(Resource.MEMORY, charged.prepaidBytes() + MessageSizes.of(headers))) {
+                return Errors.refuse(call, permit.refusal(Resource.MEMORY));
+            }
+            Context context = Context.current().withValue(Permit.KEY, permit);
+            ServerCall.Listener<Q> listener = charged.listen(Contexts.interceptCall(context, charged, headers, next));
+            started = true;
+            return listener;
+        } finally {
+            if (!started) {
+                permit.close();
+            }
         }
     }
 }

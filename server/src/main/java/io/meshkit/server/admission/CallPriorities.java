@@ -55,7 +55,7 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
     @Override
     public Executor forCall(MethodDescriptor<?, ?> method) {
         // The later steps of a keep-alive are few and short, so they need not wait behind those of other calls.
-        return Admission.Kind.isKeepAlive(method)
+        return CallKind.of(method, scopes) == CallKind.KEEP_ALIVE
                 ? inSteps(keepAlives, threads)
                 : inSteps(paced(priority(method, scopes)), laterSteps);
     }
@@ -78,10 +78,10 @@ public final class CallPriorities implements CallScheduler, AutoCloseable {
         if (HealthGrpc.SERVICE_NAME.equals(method.getServiceName())) {
             return Priority.HIGH;
         }
-        return switch (Admission.Kind.of(method, scopes)) {
-            case RESERVED -> Priority.HIGH;
-            case ORDINARY -> ListInterceptor.isList(method) ? Priority.LOW : Priority.NORMAL;
-            case WATCH -> Priority.LOW;
+        return switch (CallKind.of(method, scopes)) {
+            case KEEP_ALIVE, ADMINISTRATION -> Priority.HIGH;
+            case SMALL -> Priority.NORMAL;
+            case LIST, SCAN, WATCH, XDS_STREAM, PROBE_STREAM -> Priority.LOW;
         };
     }
 

@@ -3,13 +3,12 @@ package io.meshkit.server.admission;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 
-/** Creates and counts the errors of calls that are not admitted. Thread: any number. */
+/** Creates and counts the errors of calls that are not admitted. Thread-safe. */
 final class Refusals {
+    private static final String HINT = "try again after the delay, with fewer calls at a time";
+
     private final MetricRegistry metrics;
 
     Refusals(MetricRegistry metrics) {
@@ -18,25 +17,23 @@ final class Refusals {
 
     /** @param limit the label of the metric */
     RegistryException of(String limit, String message, long retryMs) {
+        return of(limit, message, HINT, retryMs);
+    }
+
+    private RegistryException of(String limit, String message, String hint, long retryMs) {
         metrics.counter("meshkit_admission_refused_total{limit=\"" + limit + "\"}")
                 .inc();
-        return new RegistryException(RegistryException.detail(
-                        ErrorCode.OVERLOADED, message, "try again after the delay, with fewer calls at a time")
+        return new RegistryException(RegistryException.detail(ErrorCode.OVERLOADED, message, hint)
                 .setRetryDelay(RegistryException.millis(retryMs))
                 .build());
     }
 
-    /** Completes when the turn does, or fails with the refusal if that takes too long; the turn then fails too. */
-    static CompletableFuture<Void> unlessWithin(
-            CompletableFuture<Void> turn, long waitMaxMs, Supplier<RegistryException> refusal) {
-        return turn.isDone()
-                ? turn
-                : turn.orTimeout(waitMaxMs, TimeUnit.MILLISECONDS)
-                        .exceptionallyCompose(late -> CompletableFuture.failedFuture(refusal.get()));
+    RegistryException jittered(String limit, String message, long retryMs) {
+        return jittered(limit, message, HINT, retryMs);
     }
 
     /** With a delay of one to two times the given one, so that callers refused together do not return together. */
-    RegistryException jittered(String limit, String message, long retryMs) {
-        return of(limit, message, retryMs + ThreadLocalRandom.current().nextLong(retryMs + 1));
+    RegistryException jittered(String limit, String message, String hint, long retryMs) {
+        return of(limit, message, hint, retryMs + ThreadLocalRandom.current().nextLong(retryMs + 1));
     }
 }

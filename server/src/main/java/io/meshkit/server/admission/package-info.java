@@ -1,9 +1,17 @@
 /**
- * How much of the node one caller may use, over any transport: rate and concurrency per identity, concurrency of all
- * calls together, a share of it reserved for keep-alives and administration, and a queue for lists.
+ * The admission pipeline, which decides when a client's call runs and what the node holds for it. A call passes these
+ * stages in order, over any transport; {@code docs/capacity.md} has the diagram.
  *
- * <p>Called by the endpoints for every call that has passed the access check, so what is counted is an authenticated
- * identity. Invariant: a refused call has not begun, and says when to try again.
+ * <ol>
+ *   <li>{@link io.meshkit.server.admission.CallPriorities} orders the calls that wait for the CPU.
+ *   <li>After the access check, {@link io.meshkit.server.admission.Admission} charges the call to its identity's
+ *       account. The call's {@link io.meshkit.server.admission.Permit} records every charge.
+ *   <li>Mutations and expensive reads wait in a {@link io.meshkit.server.admission.TurnQueue}. {@link
+ *       io.meshkit.server.admission.ConnectionBurst} then lets the registrations of a starting fleet share log entries.
+ *   <li>The responses are charged until the client has received them.
+ * </ol>
+ *
+ * <p>Invariants: a refused call has changed nothing and says when to try again, and a call that has ended holds nothing.
  */
 @NullMarked
 package io.meshkit.server.admission;

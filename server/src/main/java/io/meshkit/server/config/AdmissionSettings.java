@@ -52,8 +52,8 @@ final class AdmissionSettings {
                             10,
                             0,
                             90,
-                            "Share of admission.calls-max that is reserved for keep-alives and mesh.admin RPCs. They may"
-                                    + " also exceed admission.identity-calls-max by this share.")
+                            "Share of admission.calls-max that is reserved for keep-alives and administrators. They may"
+                                    + " also exceed the other limits on calls, streams and memory by this share.")
                     .zero("none: under load leases may expire although their holders are alive")
                     .whileRunning(),
             number(
@@ -68,13 +68,35 @@ final class AdmissionSettings {
                     .hazard("as many as there are cores: large lists delay keep-alives and small calls")
                     .whileRunning(),
             number(
+                            "admission.memory-bytes-max",
+                            "bytes",
+                            0,
+                            1L << 20,
+                            1L << 40,
+                            "Heap for requests and for the state of calls, watches and xDS streams. Beyond that, only"
+                                    + " the reserves are left.")
+                    .zero("a sixth of the heap")
+                    .hazard("too high: clients can make the node run out of memory")
+                    .whileRunning(),
+            number(
                             "admission.response-bytes-max",
                             "bytes",
                             64L << 20,
                             1L << 20,
                             1L << 40,
-                            "Bytes of large list responses that their callers have not received yet. Beyond that, an"
-                                    + " identity gets only one at a time.")
+                            "Bytes of large list responses that their callers have not received yet. Beyond that, only"
+                                    + " the reserves are left.")
+                    .whileRunning(),
+            number(
+                            "admission.unsent-bytes-max",
+                            "bytes",
+                            0,
+                            1L << 20,
+                            1L << 40,
+                            "Bytes of all responses and stream messages that their callers have not received yet. Beyond"
+                                    + " that, only the reserves are left.")
+                    .zero("a sixth of the heap")
+                    .hazard("too high: clients that do not read can make the node run out of memory")
                     .whileRunning(),
             number(
                             "admission.registration-linger-ms",
@@ -95,7 +117,9 @@ final class AdmissionSettings {
                 (int) values.number("admission.calls-max"),
                 (int) values.number("admission.reserved-percent"),
                 (int) values.number("admission.lists-max"),
+                values.number("admission.memory-bytes-max"),
                 values.number("admission.response-bytes-max"),
+                values.number("admission.unsent-bytes-max"),
                 values.number("admission.registration-linger-ms"));
     }
 }

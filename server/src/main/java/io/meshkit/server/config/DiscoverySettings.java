@@ -19,7 +19,7 @@ final class DiscoverySettings {
                     10_000,
                     1,
                     1_000_000,
-                    "Maximum xDS streams on this node; further streams get OVERLOADED."),
+                    "xDS streams on this node, which one identity may use up. Beyond that, only the reserves are left."),
             Setting.number(
                     "xds.stale-ms-max",
                     "ms",

@@ -18,7 +18,8 @@ final class JournalSettings {
                             10_000,
                             1,
                             1_000_000,
-                            "Maximum open watches; further watches get OVERLOADED.")
+                            "Open watches on this node, which one identity may use up. Beyond that, only the reserves"
+ + " are left.")
                     .whileRunning(),
             number(
                             "watch.buffer-revisions-max",

@@ -149,7 +149,9 @@ public record ServerConfig(
             int callsMax,
             int reservedPercent,
             int listsMax,
+            long memoryBytesMax,
             long responseBytesMax,
+            long unsentBytesMax,
             long registrationLingerMs) {}
 
     /**

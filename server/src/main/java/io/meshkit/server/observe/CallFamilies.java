@@ -20,6 +20,10 @@ final class CallFamilies {
                     .by("verb"),
             gauge("meshkit_admission_calls", "Calls in progress."),
             gauge("meshkit_admission_calls_max", "Maximum number of calls in progress."),
+            gauge("meshkit_admission_memory_bytes", "Heap that is charged for requests, calls, watches and xDS streams."),
+            gauge("meshkit_admission_memory_bytes_max", "Limit on that heap, without the reserves."),
+            gauge("meshkit_admission_unsent_bytes", "Size of the responses that their callers have not received."),
+            gauge("meshkit_admission_unsent_bytes_max", "Limit on those responses, without the reserves."),
             gauge("meshkit_admission_lists_waiting", "Lists that are waiting for their turn."),
             gauge("meshkit_admission_mutations_waiting", "Mutations that are waiting for their turn."),
             gauge("meshkit_admission_tasks_waiting", "Steps of calls and TLS handshakes that are waiting for the CPU."),
@@ -30,7 +34,8 @@ final class CallFamilies {
             gauge("meshkit_admission_identities", "Identities that admission control tracks."),
             counter(
                             "meshkit_admission_refused_total",
-                            "Calls refused by a limit: rate, identity, node, cpu, mutations, lists or bytes.")
+                            "Calls refused by a limit: rate, identity, node, cpu, mutations, lists, watches, xds,"
+ + " probes, memory, unsent or bytes.")
                     .by("limit"),
             counter("meshkit_access_denied_total", "Refused attempts.").by("code"),
             counter(

@@ -77,7 +77,10 @@ public final class RequestObserver implements ServerInterceptor {
 
         @Override
         public void sendMessage(R message) {
-            response = message;
+            // A stream would keep its last message for as long as it is open.
+            if (getMethodDescriptor().getType().serverSendsOneMessage()) {
+                response = message;
+            }
             super.sendMessage(message);
         }
 

@@ -23,8 +23,6 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Serves {@code WatchProbes}. Thread: any number. */
 public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceImplBase implements AutoCloseable {
-    private static final int READERS_MAX = 100;
-
     private final ProbeScheduler scheduler;
     private final AccessState access;
     private final Set<Reader> readers = ConcurrentHashMap.newKeySet();
@@ -41,10 +39,6 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
         reader.call.setOnCancelHandler(() -> readers.remove(reader));
         reader.call.setOnReadyHandler(() -> reader.offer(List.of()));
         readers.add(reader);
-        if (readers.size() > READERS_MAX) {
-            reader.fail(RegistryException.of(
-                    ErrorCode.OVERLOADED, READERS_MAX + " streams watch this node's probes already", "close one"));
-        }
         reader.offer(scheduler.latest());
     }
 

@@ -12,7 +12,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Denials;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.admission.ConnectionBurst;
-import io.meshkit.server.admission.MutationQueue;
+import io.meshkit.server.admission.TurnQueue;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.LeaderProposals;
 import io.meshkit.server.verbs.waiting.Deadline;
@@ -39,7 +39,7 @@ import java.util.function.Supplier;
  */
 public final class Mutations {
     private final Replica replica;
-    private final MutationQueue queue;
+    private final TurnQueue queue;
     private final LeaderProposals proposals;
     private final Barrier barrier;
     private final Supplier<String> requestIds;
@@ -60,7 +60,7 @@ public final class Mutations {
      */
     public Mutations(
             Replica replica,
-            MutationQueue queue,
+            TurnQueue queue,
             LeaderProposals proposals,
             Barrier barrier,
             Supplier<String> requestIds,
@@ -104,7 +104,7 @@ public final class Mutations {
         if (verb.rule().getScope() == Scope.SCOPE_ADMIN) {
             return run(verb, request, principal, deadline, proposals::submit);
         }
-        try (MutationQueue.Turn turn = queue.join(principal.name())) {
+        try (TurnQueue.Turn turn = queue.join(principal.name())) {
             if (!turn.isWaiting() || !isRepeated(request, principal)) {
                 Waits.await(turn.started(deadline.remainingMs()), deadline);
                 return run(verb, request, principal, deadline, this::submit);

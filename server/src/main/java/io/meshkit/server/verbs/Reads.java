@@ -11,7 +11,7 @@ import io.meshkit.domain.access.VerbRule;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.Rights;
-import io.meshkit.server.admission.ListTurn;
+import io.meshkit.server.admission.Permit;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -85,7 +85,7 @@ public final class Reads {
             if (either.answer() != null) {
                 return either.answer();
             }
-            ListTurn.KEY.get().release();
+            Permit.releaseTurnOfCall();
             Waits.await(replica.awaitRevision(either.awaitRevision(), deadline.remainingMs()), deadline);
         }
     }
@@ -107,11 +107,10 @@ public final class Reads {
         ReadLevel level = options.getLevel() == ReadLevel.READ_LEVEL_UNSPECIFIED
                 ? ReadLevel.READ_LEVEL_LINEARIZABLE
                 : options.getLevel();
-        ListTurn turn = ListTurn.KEY.get();
         while (true) {
-            turn.release();
+            Permit.releaseTurnOfCall();
             reach(level, options, deadline);
-            CompletableFuture<Void> taken = turn.take(deadline.remainingMs());
+            CompletableFuture<Void> taken = Permit.takeTurnOfCall(deadline.remainingMs());
             if (taken.state() != Future.State.SUCCESS) {
                 Waits.await(taken, deadline);
             }

@@ -131,22 +131,12 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         return lag;
     }
 
-    /** Reserves a place for a watcher before it is created. */
+    /** Counts a watcher before it is created, so that the feed keeps its revisions from then on. */
     Ticket admit() {
         if (closed) {
             throw shuttingDown();
         }
-        int max = limits.get().watchersMax();
-        if (watchers.incrementAndGet() > max) {
-            watchers.decrementAndGet();
-            metrics.refused();
-            throw new RegistryException(RegistryException.detail(
-                            ErrorCode.OVERLOADED,
-                            "this node has " + max + " watches open, the most it may have",
-                            "watch another node, or raise watch.watchers-max")
-                    .setRetryDelay(RegistryException.millis(1_000))
-                    .build());
-        }
+        watchers.incrementAndGet();
         return new Ticket();
     }
 
@@ -198,7 +188,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         pumps.forEach(pump -> pump.close(shuttingDown()));
     }
 
-    /** A watcher's place among the number that the node allows. */
+    /** Closing it takes the watcher out of the count. */
     final class Ticket implements AutoCloseable {
         private boolean returned;
 

@@ -6,7 +6,6 @@ import java.time.Duration;
 /**
  * The limits of watches on a node.
  *
- * @param watchersMax        open watches; more are refused with OVERLOADED; ≥ 1
  * @param bufferRevisionsMax newest revisions kept in memory for all watchers; those further behind read the journal; ≥
  *     1
  * @param bufferBytesMax     the same in bytes of journal; the newest revision is always kept; ≥ 1
@@ -14,12 +13,11 @@ import java.time.Duration;
  * @param bookmarkInterval   longest silence of a stream; > 0
  */
 public record WatchLimits(
-        int watchersMax, int bufferRevisionsMax, long bufferBytesMax, int catchUpsMax, Duration bookmarkInterval) {
-    public static final WatchLimits DEFAULTS = new WatchLimits(10_000, 4_096, 32 << 20, 4, Duration.ofSeconds(10));
+        int bufferRevisionsMax, long bufferBytesMax, int catchUpsMax, Duration bookmarkInterval) {
+    public static final WatchLimits DEFAULTS = new WatchLimits(4_096, 32 << 20, 4, Duration.ofSeconds(10));
 
     public static WatchLimits of(ServerConfig.Watch config) {
         return new WatchLimits(
-                config.watchersMax(),
                 config.bufferRevisionsMax(),
                 config.bufferBytesMax(),
                 config.catchUpsMax(),
@@ -27,7 +25,6 @@ public record WatchLimits(
     }
 
     public WatchLimits {
-        require(watchersMax >= 1, "watchersMax");
         require(bufferRevisionsMax >= 1, "bufferRevisionsMax");
         require(bufferBytesMax >= 1, "bufferBytesMax");
         require(catchUpsMax >= 1, "catchUpsMax");

@@ -10,7 +10,6 @@ public final class WatchMetrics {
     private final Counter messages;
     private final Counter bytes;
     private final Counter catchUps;
-    private final Counter refused;
     private final Counter compacted;
 
     public WatchMetrics(MetricRegistry registry) {
@@ -18,7 +17,6 @@ public final class WatchMetrics {
         this.messages = registry.counter("meshkit_watch_events_total");
         this.bytes = registry.counter("meshkit_watch_event_bytes_total");
         this.catchUps = registry.counter("meshkit_watch_catch_ups_total");
-        this.refused = registry.counter("meshkit_watch_refused_total");
         this.compacted = registry.counter("meshkit_watch_compacted_total");
     }
 
@@ -40,11 +38,6 @@ public final class WatchMetrics {
     /** A watcher has fallen behind the feed and is served from the store. */
     void catchUp() {
         catchUps.inc();
-    }
-
-    /** A watch was refused because there are too many. */
-    void refused() {
-        refused.inc();
     }
 
     /** A watch ended or did not begin because its position is no longer kept. */

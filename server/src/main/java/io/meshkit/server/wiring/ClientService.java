@@ -17,10 +17,7 @@ import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionInterceptor;
 import io.meshkit.server.admission.AdmissionLimits;
 import io.meshkit.server.admission.ConnectionBurst;
-import io.meshkit.server.admission.ListInterceptor;
-import io.meshkit.server.admission.ListLimits;
-import io.meshkit.server.admission.ListQueue;
-import io.meshkit.server.admission.MutationQueue;
+import io.meshkit.server.admission.TurnQueue;
 import io.meshkit.server.bootstrap.AuthorityVerbs;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.compat.ControlServices;
@@ -168,10 +165,8 @@ public final class ClientService {
                 rights,
                 node.clusterId(),
                 requestTimeoutMs);
-        Admission admission = new Admission(
-                live.value("admission", now -> AdmissionLimits.of(now.admission())), System::nanoTime, node.metrics());
-        ListQueue lists = new ListQueue(
-                live.value("lists", now -> ListLimits.of(now.admission())), System::nanoTime, node.metrics());
+        Admission admission =
+                new Admission(live.value("admission", AdmissionLimits::of), System::nanoTime, node.metrics());
         ConnectionBurst burst = new ConnectionBurst(
                 node.liveNumber(
                         "linger of registrations", now -> now.admission().registrationLingerMs()),
@@ -224,10 +219,7 @@ public final class ClientService {
                                         node.liveNumber(
                                                 "slow requests",
                                                 now -> now.limits().slowRequestMs())),
-                                List.of(
-                                        new AdmissionInterceptor(admission, Contract.scopes()),
-                                        new ListInterceptor(lists),
-                                        burst),
+                                List.of(new AdmissionInterceptor(admission, Contract.scopes(), clock), burst),
                                 routes(authenticator, discovery),
                                 new TransportMetrics(node.metrics(), burst),
                                 clients.priorities()));
@@ -254,7 +246,7 @@ public final class ClientService {
         int runningMax = raft.entryCommandsMax() * (raft.entriesInFlightMax() + 1);
         return new Mutations(
                 replica,
-                new MutationQueue(runningMax, System::nanoTime, node.metrics()),
+                TurnQueue.ofMutations(runningMax, System::nanoTime, node.metrics()),
                 answers.proposals(),
                 answers.barrier(),
                 RequestIds::next,

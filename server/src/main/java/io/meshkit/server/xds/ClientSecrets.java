@@ -24,6 +24,10 @@ record ClientSecrets(boolean ownCredentials, String certificateFile, String caFi
                 : new ClientSecrets(false, path(node, CERTIFICATE), path(node, CA));
     }
 
+    int bytes() {
+        return 2 * (certificateFile.length() + caFile.length());
+    }
+
     private static String path(Node node, String secret) {
         String path = node.getMetadata()
                 .getFieldsOrDefault(secret, Value.getDefaultInstance())

@@ -16,4 +16,9 @@ record EncodedResource(String name, String version, Any body) {
                 Long.toHexString(XxHash64.hash(content.toByteArray())),
                 Any.newBuilder().setTypeUrl(type.url).setValue(content).build());
     }
+
+    /** What is needed to know whether a client has the resource. */
+    static EncodedResource withoutBody(String name, String version) {
+        return new EncodedResource(name, version, Any.getDefaultInstance());
+    }
 }

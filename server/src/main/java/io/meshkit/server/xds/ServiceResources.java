@@ -20,19 +20,21 @@ import org.jspecify.annotations.Nullable;
 
 /** The resources of one service at one moment. Each is encoded when a stream first needs it. Thread: any number. */
 final class ServiceResources {
-    /** Clients say where they are, so there can be any number of places. */
-    private static final int KEPT_PLACES_MAX = 1_024;
-
     private final Resolution resolution;
     private final String name;
     private final Routing routing;
     private final Map<String, List<Instance>> clusters = new HashMap<>();
     private final Map<Key, EncodedResource> encoded = new ConcurrentHashMap<>();
     private final Supplier<ByteString> hostByName;
+    private final ClientVariants variants;
 
-    private record Key(ResourceType type, String name, Place client, ClientSecrets secrets) {}
+    /** Identifies this object in the shared cache without keeping it alive. */
+    private final Object generation = new Object();
 
-    ServiceResources(Resolution resolution) {
+    private record Key(Object generation, ResourceType type, String name, Place client, ClientSecrets secrets) {}
+
+    ServiceResources(Resolution resolution, ClientVariants variants) {
+        this.variants = variants;
         this.resolution = resolution;
         this.name = resolution.service().getName();
         this.routing = Routing.of(resolution);
@@ -110,12 +112,10 @@ final class ServiceResources {
                 && service().getLocality() != ServiceLocality.SERVICE_LOCALITY_UNSPECIFIED;
         boolean bySecrets =
                 type == ResourceType.CLUSTER && (service().hasTls() || resolution.protocol() == ServiceProtocol.HTTPS);
-        if (encoded.size() / clusters.size() > KEPT_PLACES_MAX) {
-            encoded.clear();
-        }
-        return encoded.computeIfAbsent(
-                new Key(type, resource, byPlace ? client : Place.UNKNOWN, bySecrets ? secrets : ClientSecrets.NONE),
-                key -> EncodedResource.of(type, resource, encode(key)));
+        Key key = new Key(
+                generation, type, resource, byPlace ? client : Place.UNKNOWN, bySecrets ? secrets : ClientSecrets.NONE);
+        Supplier<EncodedResource> encoder = () -> EncodedResource.of(type, resource, encode(key));
+        return byPlace || bySecrets ? variants.get(key, encoder) : encoded.computeIfAbsent(key, same -> encoder.get());
     }
 
     private ByteString encode(Key key) {

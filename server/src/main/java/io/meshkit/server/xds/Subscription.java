@@ -1,7 +1,8 @@
 package io.meshkit.server.xds;
 
+import com.google.common.base.Ascii;
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Sets;
-import com.google.protobuf.Any;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import java.util.ArrayList;
@@ -18,15 +19,30 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What one client wants and has of one type. It has no queue: while a response is unanswered, changes only mark names, so a
- * slow client skips states and costs no memory. Thread: one at a time.
+ * slow client skips states and costs no more memory. Not thread-safe.
  */
 final class Subscription {
     private static final int NAMES_MAX = 20_000;
     private static final int NAME_LENGTH_MAX = 512;
     private static final int UNANSWERED_MAX = 8;
 
+    /** Our versions are shorter, so a longer one cannot match. */
+    private static final int VERSION_LENGTH_MAX = 32;
+
+    /** Estimates of the heap for an entry of a collection, and for a string without its characters. */
+    private static final int ENTRY_BYTES = 40;
+
+    /** Bodies up to this size are not charged, because most of them are shared with other streams. */
+    private static final int BODY_BYTES_FREE = 1_024;
+
+    private static final CharMatcher LATIN_1 = CharMatcher.inRange(Character.MIN_VALUE, (char) 0xFF);
+
     private final ResourceType type;
-    private final Set<String> names = new HashSet<>();
+
+    /** Each name maps to itself, so that the other collections can use the same string. */
+    private final Map<String, String> names = new HashMap<>();
+
+    /** Has bodies only if every response must repeat them. */
     private final Map<String, EncodedResource> held = new TreeMap<>();
 
     /** May differ from what the client holds. */
@@ -45,6 +61,11 @@ final class Subscription {
     private boolean waiting;
     private long responses;
 
+    /** The strings that the client has sent and that are still in use. */
+    private long textBytes;
+
+    private long bodyBytesMax;
+
     /** @param all what the client holds afterwards */
     record Update(String nonce, List<EncodedResource> changed, List<String> removed, Collection<EncodedResource> all) {}
 
@@ -56,8 +77,9 @@ final class Subscription {
     void replace(List<String> wanted) {
         everNamed |= !wanted.isEmpty();
         Set<String> next = everNamed || !type.isRoot() ? new HashSet<>(wanted) : Set.of(ResourceNames.WILDCARD);
-        if (!next.equals(names)) {
-            apply(List.copyOf(Sets.difference(next, names)), List.copyOf(Sets.difference(names, next)));
+        Set<String> before = names.keySet();
+        if (!next.equals(before)) {
+            apply(List.copyOf(Sets.difference(next, before)), List.copyOf(Sets.difference(before, next)));
         }
     }
 
@@ -71,18 +93,20 @@ final class Subscription {
         if (!begun) {
             versions.forEach((name, version) -> {
                 if (wants(name)) {
-                    held.put(name, new EncodedResource(name, version, Any.getDefaultInstance()));
+                    String known = shared(name);
+                    held.put(known, EncodedResource.withoutBody(known, Ascii.truncate(version, VERSION_LENGTH_MAX, "")));
                     owed.remove(name);
                 }
             });
+            countText();
         }
         begun = true;
     }
 
     private void apply(List<String> subscribe, List<String> unsubscribe) {
-        List<String> dropped = unsubscribe.stream().filter(names::contains).toList();
+        List<String> dropped = unsubscribe.stream().filter(names::containsKey).toList();
         dropped.forEach(names::remove);
-        names.addAll(subscribe);
+        subscribe.forEach(name -> names.putIfAbsent(name, name));
         allMarked |= subscribe.contains(ResourceNames.WILDCARD);
         subscribe.forEach(this::owe);
         // The client cannot know whether its wildcard covers them.
@@ -90,6 +114,8 @@ final class Subscription {
         for (Set<String> each : List.of(held.keySet(), marked, owed, refusals.keySet())) {
             each.removeIf(name -> !wants(name));
         }
+        unanswered.replaceAll((nonce, sent) -> sent.stream().filter(this::wants).map(this::shared).toList());
+        countText();
         if (Math.max(names.size(), owed.size()) > NAMES_MAX
                 || subscribe.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX)) {
             throw RegistryException.of(
@@ -102,19 +128,42 @@ final class Subscription {
         waiting = false;
     }
 
+    private String shared(String name) {
+        return names.getOrDefault(name, name);
+    }
+
+    private void countText() {
+        // With a wildcard, the client can also name resources that it has, or that it unsubscribes from.
+        Set<String> others = wantsAllClusters() ? Sets.union(held.keySet(), marked) : Set.of();
+        textBytes = Sets.union(names.keySet(), others).stream()
+                .mapToLong(name -> ENTRY_BYTES + (long) name.length() * (LATIN_1.matchesAllOf(name) ? 1 : 2))
+                .sum();
+    }
+
+    /** An estimate of the heap that it takes. */
+    long bytes() {
+        long entries = names.size() + 3L * held.size() + marked.size() + owed.size();
+        long sent = unanswered.values().stream().mapToLong(List::size).sum();
+        return textBytes
+                + entries * ENTRY_BYTES
+                + sent * Integer.BYTES
+                + (long) refusals.size() * (2 * ENTRY_BYTES + 2 * XdsStream.TEXT_MAX)
+                + (bodyBytesMax > BODY_BYTES_FREE ? bodyBytesMax * held.size() : 0);
+    }
+
     /** Listeners come by name only: they are gRPC's, and Envoy, which asks for all, could not use them. */
     private boolean wants(String name) {
-        return !name.equals(ResourceNames.WILDCARD) && (names.contains(name) || wantsAllClusters());
+        return !name.equals(ResourceNames.WILDCARD) && (names.containsKey(name) || wantsAllClusters());
     }
 
     boolean wantsAllClusters() {
-        return type == ResourceType.CLUSTER && names.contains(ResourceNames.WILDCARD);
+        return type == ResourceType.CLUSTER && names.containsKey(ResourceNames.WILDCARD);
     }
 
     void owe(String name) {
         if (wants(name)) {
-            owed.add(name);
-            marked.add(name);
+            owed.add(shared(name));
+            marked.add(shared(name));
         }
     }
 
@@ -176,7 +225,7 @@ final class Subscription {
         }
         if (allMarked) {
             allMarked = false;
-            mark(names);
+            mark(names.keySet());
             mark(held.keySet());
             if (wantsAllClusters()) {
                 view.clusters().forEach(marked::add);
@@ -207,7 +256,7 @@ final class Subscription {
             String name, @Nullable EncodedResource now, List<EncodedResource> changed, List<String> removed) {
         marked.remove(name);
         boolean isOwed = owed.remove(name);
-        EncodedResource before = now == null ? held.remove(name) : held.put(name, now);
+        EncodedResource before = now == null ? held.remove(name) : held.put(name, kept(now));
         if (now == null) {
             refusals.remove(name);
             if (isOwed || before != null) {
@@ -216,6 +265,15 @@ final class Subscription {
         } else if (isOwed || before == null || !before.version().equals(now.version())) {
             changed.add(now);
         }
+    }
+
+    /** A client that does not answer would otherwise keep a whole old version of each resource alive. */
+    private EncodedResource kept(EncodedResource resource) {
+        if (!type.isRoot()) {
+            return EncodedResource.withoutBody(resource.name(), resource.version());
+        }
+        bodyBytesMax = Math.max(bodyBytesMax, resource.body().getValue().size());
+        return resource;
     }
 
     Set<String> held() {

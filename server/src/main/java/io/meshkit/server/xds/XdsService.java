@@ -10,6 +10,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.access.VerbRule;
 import io.meshkit.domain.services.Resolution;
 import io.meshkit.server.access.AccessState;
+import io.meshkit.server.admission.Permit;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.discovery.Catalog;
 import io.meshkit.server.discovery.Freshness;
@@ -61,6 +62,7 @@ public final class XdsService implements AutoCloseable {
     private final AccessState access;
     private final ServerConfig.Xds limits;
     private final XdsMetrics metrics;
+    private final ClientVariants variants = new ClientVariants();
     private final Set<XdsStream> streams = ConcurrentHashMap.newKeySet();
 
     /** Replaced as a whole, so that no stream sees a route before it is notified of its cluster. */
@@ -105,7 +107,7 @@ public final class XdsService implements AutoCloseable {
     }
 
     private XdsStream open(Protocol protocol, ServerCallStreamObserver<byte[]> call) {
-        XdsStream stream = new XdsStream(this, protocol, call, new StreamRights(access));
+        XdsStream stream = new XdsStream(this, protocol, call, new StreamRights(access), Permit.current());
         call.setOnReadyHandler(stream::serve);
         // With a handler, sending to a client that has gone is no error.
         call.setOnCancelHandler(() -> {});
@@ -115,12 +117,6 @@ public final class XdsService implements AutoCloseable {
             streams.add(stream);
             if (closed) {
                 throw stopping();
-            }
-            if (streams.size() > limits.streamsMax()) {
-                throw RegistryException.of(
-                        ErrorCode.OVERLOADED,
-                        "this node has " + limits.streamsMax() + " xDS streams, the most it may have",
-                        "ask another node, or raise xds.streams-max");
             }
         } catch (RegistryException e) {
             stream.fail(e);
@@ -137,7 +133,7 @@ public final class XdsService implements AutoCloseable {
         Map<ResourceType, Set<String>> names = new EnumMap<>(ResourceType.class);
         for (String service : services) {
             Resolution resolution = catalog.service(service);
-            ServiceResources now = resolution == null ? null : new ServiceResources(resolution.orWithSuspects());
+            ServiceResources now = resolution == null ? null : new ServiceResources(resolution.orWithSuspects(), variants);
             ServiceResources before = now == null ? next.remove(service) : next.put(service, now);
             for (ResourceType type : ResourceType.values()) {
                 ServiceResources.changed(type, before, now)

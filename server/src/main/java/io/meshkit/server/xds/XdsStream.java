@@ -8,6 +8,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.services.Place;
 import io.meshkit.server.discovery.ServiceClient;
+import io.meshkit.server.admission.Permit;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.omnirelay.transport.Errors;
 import java.util.EnumMap;
@@ -23,28 +24,34 @@ import org.slf4j.LoggerFactory;
 /** One client's stream: its subscriptions, and the order in which they are served. Thread: any number. */
 final class XdsStream implements StreamObserver<byte[]> {
     private static final Logger LOG = LoggerFactory.getLogger(XdsStream.class);
-    private static final int TEXT_MAX = 300;
+    static final int TEXT_MAX = 300;
 
     private final XdsService service;
     private final Protocol protocol;
     private final ServerCallStreamObserver<byte[]> call;
     private final StreamRights rights;
+    private final Permit permit;
     private final Map<ResourceType, Subscription> subscriptions = new EnumMap<>(ResourceType.class);
     private @Nullable ClientView view;
     private String client = "";
     private boolean ended;
 
-    XdsStream(XdsService service, Protocol protocol, ServerCallStreamObserver<byte[]> call, StreamRights rights) {
+    XdsStream(XdsService service, Protocol protocol, ServerCallStreamObserver<byte[]> call, StreamRights rights, Permit permit) {
         this.service = service;
         this.protocol = protocol;
         this.call = call;
         this.rights = rights;
+        this.permit = permit;
     }
 
     @Override
     public synchronized void onNext(byte[] bytes) {
+        if (ended) {
+            return;
+        }
         try {
             take(protocol.read(bytes));
+            chargeState();
         } catch (InvalidProtocolBufferException e) {
             fail(RegistryException.of(ErrorCode.INVALID_REQUEST, "not a discovery request", "use version 3 of xDS"));
         } catch (RegistryException e) {
@@ -110,6 +117,7 @@ final class XdsStream implements StreamObserver<byte[]> {
             }
             if (view != null && call.isReady()) {
                 sendInOrder(view);
+                chargeState();
             }
         } catch (RegistryException e) {
             fail(e);
@@ -117,6 +125,14 @@ final class XdsStream implements StreamObserver<byte[]> {
             LOG.error("the xDS stream of {} failed", client, e);
             fail(Waits.asRegistryException(e));
         }
+    }
+
+    private void chargeState() {
+        long bytes = view == null ? 0 : view.secrets().bytes();
+        for (Subscription subscription : subscriptions.values()) {
+            bytes += subscription.bytes();
+        }
+        permit.holdState(bytes);
     }
 
     /** Make before break: a cluster arrives before the routes to it, and goes after them. */
@@ -197,6 +213,9 @@ final class XdsStream implements StreamObserver<byte[]> {
     private synchronized boolean end() {
         boolean first = !ended;
         ended = true;
+        // The call may stay open until its client has read the rest.
+        subscriptions.clear();
+        view = null;
         service.forget(this);
         return first;
     }

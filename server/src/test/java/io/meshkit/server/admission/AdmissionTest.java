@@ -1,16 +1,18 @@
 package io.meshkit.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.server.admission.Admission.Kind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class AdmissionTest {
     private final MetricRegistry metrics = new MetricRegistry();
@@ -20,8 +22,25 @@ class AdmissionTest {
         return new Admission(() -> limits, () -> nowNanos, metrics);
     }
 
-    private static RegistryException refusal(Admission admission, String who, Kind kind) {
-        RegistryException refusal = catchThrowableOfType(RegistryException.class, () -> admission.admit(who, kind));
+    private static AdmissionLimits limits(long ops, long burst, int identityCalls, int calls, int reservedPercent) {
+        return new AdmissionLimits(ops, burst, identityCalls, calls, reservedPercent, 1, 100, 100, 1 << 30, 1 << 30, 1 << 30);
+    }
+
+    private static Permit admit(Admission admission, String who, CallKind kind) {
+        return admission.admit(who, () -> who.equals("admin"), "method", kind);
+    }
+
+    /** Makes calls until one is refused, and returns how many were admitted. */
+    private static int fill(Admission admission, String who, CallKind kind) {
+        int admitted = 0;
+        while (catchThrowableOfType(RegistryException.class, () -> admit(admission, who, kind)) == null) {
+            admitted++;
+        }
+        return admitted;
+    }
+
+    private static RegistryException refusal(Admission admission, String who, CallKind kind) {
+        RegistryException refusal = catchThrowableOfType(RegistryException.class, () -> admit(admission, who, kind));
         assertThat(refusal).as("%s by %s is refused", kind, who).isNotNull();
         assertThat(refusal.code()).isEqualTo(ErrorCode.OVERLOADED);
         assertThat(refusal.detail().hasRetryDelay()).isTrue();
@@ -30,20 +49,20 @@ class AdmissionTest {
 
     @Test
     void rate_burstThenWaits_asLongAsTheHintSays() {
-        Admission admission = admission(new AdmissionLimits(10, 3, 100, 100, 10));
+        Admission admission = admission(limits(10, 3, 100, 100, 10));
         for (int i = 0; i < 3; i++) {
-            admission.admit("a", Kind.ORDINARY).close();
+            admit(admission, "a", CallKind.SMALL).close();
         }
-        RegistryException refused = refusal(admission, "a", Kind.ORDINARY);
+        RegistryException refused = refusal(admission, "a", CallKind.SMALL);
         assertThat(refused.detail().getRetryDelay().getNanos()).isEqualTo(101_000_000);
-        refusal(admission, "a", Kind.WATCH);
+        refusal(admission, "a", CallKind.WATCH);
         // Others are not concerned, and keep-alives have no rate.
-        admission.admit("b", Kind.ORDINARY).close();
-        admission.admit("a", Kind.RESERVED).close();
+        admit(admission, "b", CallKind.SMALL).close();
+        admit(admission, "a", CallKind.KEEP_ALIVE).close();
 
         nowNanos += TimeUnit.MILLISECONDS.toNanos(101);
-        admission.admit("a", Kind.ORDINARY).close();
-        refusal(admission, "a", Kind.ORDINARY);
+        admit(admission, "a", CallKind.SMALL).close();
+        refusal(admission, "a", CallKind.SMALL);
         assertThat(metrics.counter("meshkit_admission_refused_total{limit=\"rate\"}")
                         .getCount())
                 .isEqualTo(3);
@@ -51,17 +70,17 @@ class AdmissionTest {
 
     @Test
     void overdueCalls_areRefusedOnlyForAnIdentityThatHasMany() {
-        Admission admission = admission(new AdmissionLimits(0, 1, 100, 100, 10));
+        Admission admission = admission(limits(0, 1, 100, 100, 10));
 
         Overdue.mark(() -> {
-                    for (int i = 0; i < Admission.OVERDUE_PER_SECOND; i++) {
-                        admission.admit("flood", Kind.ORDINARY).close();
+                    for (int i = 0; i < Account.OVERDUE_PER_SECOND; i++) {
+                        admit(admission, "flood", CallKind.SMALL).close();
                     }
-                    refusal(admission, "flood", Kind.ORDINARY);
-                    admission.admit("quiet", Kind.ORDINARY).close();
+                    refusal(admission, "flood", CallKind.SMALL);
+                    admit(admission, "quiet", CallKind.SMALL).close();
                 })
                 .run();
-        admission.admit("flood", Kind.ORDINARY).close();
+        admit(admission, "flood", CallKind.SMALL).close();
 
         assertThat(metrics.counter("meshkit_admission_refused_total{limit=\"cpu\"}")
                         .getCount())
@@ -71,78 +90,141 @@ class AdmissionTest {
 
     @Test
     void rate_zero_isNone() {
-        Admission admission = admission(new AdmissionLimits(0, 1, 100, 100, 10));
+        Admission admission = admission(limits(0, 1, 100, 100, 10));
         for (int i = 0; i < 10_000; i++) {
-            admission.admit("a", Kind.ORDINARY).close();
+            admit(admission, "a", CallKind.SMALL).close();
         }
+        assertThat(metrics.getCounters().keySet()).noneMatch(name -> name.contains("admission_refused"));
     }
 
     @Test
     void identityCalls_beyondTheLimit_areRefusedUntilOneEnds() {
-        Admission admission = admission(new AdmissionLimits(0, 1, 2, 100, 10));
-        Admission.Permit first = admission.admit("a", Kind.ORDINARY);
-        admission.admit("a", Kind.ORDINARY);
-        refusal(admission, "a", Kind.ORDINARY);
-        admission.admit("b", Kind.ORDINARY);
+        Admission admission = admission(limits(0, 1, 2, 100, 10));
+        Permit first = admit(admission, "a", CallKind.SMALL);
+        admit(admission, "a", CallKind.SMALL);
+        refusal(admission, "a", CallKind.SMALL);
+        admit(admission, "b", CallKind.SMALL);
 
         first.close();
         first.close();
-        admission.admit("a", Kind.ORDINARY);
-        refusal(admission, "a", Kind.ORDINARY);
+        admit(admission, "a", CallKind.SMALL);
+        refusal(admission, "a", CallKind.SMALL);
     }
 
     @Test
     void reserve_isLeftForKeepAlivesAndAdministration() {
-        Admission admission = admission(new AdmissionLimits(0, 1, 100, 10, 20));
-        List<Admission.Permit> ordinary = new ArrayList<>();
+        Admission admission = admission(limits(0, 1, 100, 10, 20));
+        List<Permit> ordinary = new ArrayList<>();
         for (int i = 0; i < 8; i++) {
-            ordinary.add(admission.admit("a" + i, Kind.ORDINARY));
+            ordinary.add(admit(admission, "a" + i, CallKind.SMALL));
         }
-        refusal(admission, "x", Kind.ORDINARY);
-        admission.admit("x", Kind.RESERVED);
-        admission.admit("y", Kind.RESERVED);
-        refusal(admission, "z", Kind.RESERVED);
+        refusal(admission, "x", CallKind.SMALL);
+        admit(admission, "x", CallKind.KEEP_ALIVE);
+        admit(admission, "y", CallKind.KEEP_ALIVE);
+        refusal(admission, "z", CallKind.KEEP_ALIVE);
 
         ordinary.get(0).close();
-        admission.admit("z", Kind.RESERVED);
+        admit(admission, "z", CallKind.KEEP_ALIVE);
     }
 
     @Test
     void identityAtItsLimit_canStillKeepItsLeasesAlive_butLeavesRoomForOthers() {
-        Admission admission = admission(new AdmissionLimits(0, 1, 15, 100, 10));
+        Admission admission = admission(limits(0, 1, 15, 100, 10));
         for (int i = 0; i < 15; i++) {
-            admission.admit("fleet", Kind.ORDINARY);
+            admit(admission, "fleet", CallKind.SMALL);
         }
-        refusal(admission, "fleet", Kind.ORDINARY);
+        refusal(admission, "fleet", CallKind.SMALL);
 
-        admission.admit("fleet", Kind.RESERVED);
-        admission.admit("fleet", Kind.RESERVED);
+        admit(admission, "fleet", CallKind.KEEP_ALIVE);
+        admit(admission, "fleet", CallKind.KEEP_ALIVE);
 
-        refusal(admission, "fleet", Kind.RESERVED);
-        admission.admit("other", Kind.ORDINARY);
+        refusal(admission, "fleet", CallKind.KEEP_ALIVE);
+        admit(admission, "other", CallKind.SMALL);
     }
 
     @Test
     void watches_takeNoPlaceAmongTheCalls() {
-        Admission admission = admission(new AdmissionLimits(0, 1, 1, 1, 0));
-        admission.admit("a", Kind.WATCH);
-        admission.admit("a", Kind.WATCH);
-        admission.admit("a", Kind.ORDINARY);
+        Admission admission = admission(limits(0, 1, 1, 1, 0));
+        admit(admission, "a", CallKind.WATCH);
+        admit(admission, "a", CallKind.WATCH);
+
+        assertThat(fill(admission, "a", CallKind.SMALL)).isOne();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"WATCH", "XDS_STREAM", "PROBE_STREAM"})
+    void oneIdentity_getsAllStreams_andLeavesAReserveForOthersAndAdministrators(CallKind kind) {
+        Admission admission = admission(limits(0, 1, 1, 1, 10));
+
+        assertThat(fill(admission, "fleet", kind)).isEqualTo(100);
+        assertThat(fill(admission, "second", kind)).isEqualTo(9);
+        assertThat(fill(admission, "third", kind)).isEqualTo(6);
+        for (int i = 0; i < 20; i++) {
+            fill(admission, "more-" + i, kind);
+        }
+
+        refusal(admission, "last", kind);
+        assertThat(fill(admission, "admin", kind)).isPositive();
+        assertThat(admission.total(kind.resource)).isLessThanOrEqualTo(100 + 25 + 10);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"SMALL", "KEEP_ALIVE"})
+    void twoGreedyIdentities_leaveCallsAndKeepAlivesForAThird(CallKind kind) {
+        Admission admission = admission(limits(0, 1, 4_096, 8_192, 10));
+
+        assertThat(fill(admission, "first", kind)).isGreaterThanOrEqualTo(4_096);
+        fill(admission, "second", kind);
+
+        assertThat(fill(admission, "third", CallKind.SMALL)).isGreaterThan(100);
+        assertThat(fill(admission, "third", CallKind.KEEP_ALIVE)).isGreaterThan(100);
+        assertThat(admission.capacity().getCalls()).isLessThanOrEqualTo(8_192);
+    }
+
+    @Test
+    void identityThatHoldsMuch_canUseTheReserve_whenAnotherHasTakenTheRest() {
+        Admission admission = admission(limits(0, 1, 100, 100, 10));
+        admit(admission, "fleet", CallKind.XDS_STREAM).holdState(400 << 20);
+        Permit greedy = admit(admission, "greedy", CallKind.XDS_STREAM);
+        for (long bytes = 0; greedy.tryCharge(Resource.MEMORY, 1 << 20); bytes += 1 << 20) {
+            assertThat(bytes).isLessThan(1 << 30);
+        }
+
+        Permit more = admit(admission, "fleet", CallKind.XDS_STREAM);
+        more.holdState(50 << 20);
+
+        assertThatThrownBy(() -> more.holdState(1 << 30)).hasMessageContaining("memory for requests and streams");
+    }
+
+    @Test
+    void closedPermit_holdsNothing_andChargesNothingMore() {
+        Admission admission = admission(limits(0, 1, 100, 100, 10));
+        Permit permit = admit(admission, "a", CallKind.XDS_STREAM);
+        permit.holdState(1_000);
+        permit.holdState(10);
+        permit.overdraw(Resource.RESPONSES, 1L << 40);
+        assertThat(admission.total(Resource.MEMORY)).isEqualTo(Admission.CALL_BYTES + 10);
+
+        permit.close();
+        permit.holdState(5_000);
+        permit.overdraw(Resource.RESPONSES, 1);
+
+        assertThat(Resource.values()).allMatch(resource -> admission.total(resource) == 0);
     }
 
     @Test
     void identities_thatAreIdle_areForgottenAtTheLimit() {
-        Admission admission = admission(new AdmissionLimits(1_000_000_000, 1, 10, 20_000, 0));
-        Admission.Permit busy = admission.admit("busy", Kind.ORDINARY);
+        Admission admission = admission(limits(1_000_000_000, 1, 10, 20_000, 0));
+        Permit busy = admit(admission, "busy", CallKind.SMALL);
         for (int i = 0; i < 2 * Admission.IDENTITIES_MAX; i++) {
             nowNanos += 10;
-            admission.admit("p" + i, Kind.ORDINARY).close();
+            admit(admission, "p" + i, CallKind.SMALL).close();
         }
         assertThat(metrics.getGauges().get("meshkit_admission_identities").getValue())
                 .isInstanceOfSatisfying(
                         Integer.class, size -> assertThat(size).isBetween(1, Admission.IDENTITIES_MAX + 1));
         busy.close();
         assertThat(metrics.getGauges().get("meshkit_admission_calls").getValue())
-                .isEqualTo(0);
+                .isEqualTo(0L);
     }
 }

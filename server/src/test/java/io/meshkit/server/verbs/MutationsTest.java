@@ -17,7 +17,7 @@ import io.meshkit.domain.StateMeta;
 import io.meshkit.options.Scope;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.TestAccess;
-import io.meshkit.server.admission.MutationQueue;
+import io.meshkit.server.admission.TurnQueue;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.verbs.leader.Barrier;
@@ -69,7 +69,7 @@ class MutationsTest {
     private final LeaderRetry retry = new LeaderRetry(replica, new LeaderEvents(replica), () -> 500);
     private final List<Long> renewed = new ArrayList<>();
     private final AtomicInteger idsMade = new AtomicInteger();
-    private final MutationQueue queue = new MutationQueue(QUEUE_RUNNING_MAX, () -> 0, new MetricRegistry());
+    private final TurnQueue queue = TurnQueue.ofMutations(QUEUE_RUNNING_MAX, () -> 0, new MetricRegistry());
     private final Mutations mutations = new Mutations(
             replica,
             queue,
@@ -115,7 +115,7 @@ class MutationsTest {
         return catchThrowableOfType(RegistryException.class, () -> register(request));
     }
 
-    private List<MutationQueue.Turn> fillTheQueue() {
+    private List<TurnQueue.Turn> fillTheQueue() {
         return Stream.generate(() -> queue.join("other"))
                 .limit(QUEUE_RUNNING_MAX)
                 .toList();
@@ -139,7 +139,7 @@ class MutationsTest {
 
     @Test
     void handle_whileTheQueueIsFull_isRefusedBeforeAnythingIsProposed() {
-        List<MutationQueue.Turn> running = fillTheQueue();
+        List<TurnQueue.Turn> running = fillTheQueue();
 
         RegistryException refusal = failure(Peers.registration("p1"));
 

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 class SharedStatesTest {
     private static final byte[] START = new byte[0];
 
-    private final WatchFixture node = new WatchFixture(new WatchLimits(9, 64, 1 << 20, 2, Duration.ofHours(1)));
+    private final WatchFixture node = new WatchFixture(new WatchLimits(64, 1 << 20, 2, Duration.ofHours(1)));
 
     @AfterEach
     void stop() {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** The options that make a watch cheaper change how its changes travel, and nothing else. */
 class WatchFormsTest {
-    private final WatchFixture node = new WatchFixture(new WatchLimits(9, 64, 1 << 20, 2, Duration.ofHours(1)));
+    private final WatchFixture node = new WatchFixture(new WatchLimits(64, 1 << 20, 2, Duration.ofHours(1)));
 
     @AfterEach
     void stop() {

@@ -130,7 +130,7 @@ class WatchHubProperties {
 
     @Property(tries = 60, edgeCases = EdgeCasesMode.NONE, seed = "1")
     void changes_areTheFilteredAuditHistory(@ForAll("steps") List<Step> steps) {
-        WatchLimits limits = new WatchLimits(1_000, 3, 1 << 20, 2, Duration.ofMillis(5));
+        WatchLimits limits = new WatchLimits(3, 1 << 20, 2, Duration.ofMillis(5));
         List<Followed> all = new ArrayList<>();
         try (WatchFixture node = new WatchFixture(limits)) {
             FILTERS.forEach(filter -> all.add(begin(node, filter)));

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class WatchHubTest {
-    private static final WatchLimits SMALL = new WatchLimits(3, 8, 1 << 20, 2, Duration.ofHours(1));
+    private static final WatchLimits SMALL = new WatchLimits(8, 1 << 20, 2, Duration.ofHours(1));
 
     private WatchFixture node = new WatchFixture(SMALL);
 
@@ -96,7 +96,7 @@ class WatchHubTest {
     @Test
     void withoutWatchers_fewRevisionsAreKept_andNoneIsMissed() {
         node.close();
-        node = new WatchFixture(new WatchLimits(3, 4096, 1 << 24, 2, Duration.ofHours(1)));
+        node = new WatchFixture(new WatchLimits(4096, 1 << 24, 2, Duration.ofHours(1)));
         int changes = WatchHub.UNWATCHED_REVISIONS + 50;
         for (int i = 0; i < changes; i++) {
             node.register("before-" + i, "worker");
@@ -245,7 +245,7 @@ class WatchHubTest {
     @Test
     void watchersOfOtherRoles_skipRevisions_butNeverOneOfTheirOwn() {
         node.close();
-        node = new WatchFixture(new WatchLimits(10, 1_000, 1 << 20, 2, Duration.ofHours(1)));
+        node = new WatchFixture(new WatchLimits(1_000, 1 << 20, 2, Duration.ofHours(1)));
         List<RecordingSink> sinks = IntStream.range(0, 10)
                 .mapToObj(role -> node.watch(
                         WatchPeersRequest.newBuilder().setRole("role-" + role).build()))
@@ -343,16 +343,13 @@ class WatchHubTest {
     }
 
     @Test
-    void watchers_beyondTheLimit_areOverloaded() {
+    void ticket_closedTwice_countsOnce() {
         List<WatchHub.Ticket> tickets = List.of(node.hub.admit(), node.hub.admit(), node.hub.admit());
 
-        assertThatThrownBy(node.hub::admit)
-                .isInstanceOfSatisfying(
-                        RegistryException.class, e -> assertThat(e.code()).isEqualTo(ErrorCode.OVERLOADED));
         tickets.getFirst().close();
         tickets.getFirst().close();
+
         assertThat(node.hub.watchers()).isEqualTo(2);
-        node.hub.admit().close();
     }
 
     @Test
@@ -390,7 +387,7 @@ class WatchHubTest {
     @Test
     void silence_isBrokenByBookmarks_whichCarryThePosition() {
         node.close();
-        node = new WatchFixture(new WatchLimits(3, 8, 1 << 20, 2, Duration.ofMillis(20)));
+        node = new WatchFixture(new WatchLimits(8, 1 << 20, 2, Duration.ofMillis(20)));
         RecordingSink sink = node.watch(WatchShardsRequest.newBuilder()
                 .setWatch(WatchOptions.newBuilder().setStart(WatchStart.WATCH_START_NOW))
                 .build());
@@ -408,7 +405,7 @@ class WatchHubTest {
     @Test
     void rights_takenBack_endTheStream() {
         node.close();
-        node = new WatchFixture(new WatchLimits(3, 8, 1 << 20, 2, Duration.ofMillis(20)));
+        node = new WatchFixture(new WatchLimits(8, 1 << 20, 2, Duration.ofMillis(20)));
         RecordingSink sink = node.watch(from(WatchStart.WATCH_START_NOW));
         sink.ready = false;
         sink.revoked = RegistryException.of(ErrorCode.FORBIDDEN, "revoked", "");

@@ -25,7 +25,7 @@ class WatchersTest {
             .putLabels("service", "s7")
             .build();
 
-    private final WatchFixture node = new WatchFixture(new WatchLimits(9, 64, 1 << 20, 2, Duration.ofHours(1)));
+    private final WatchFixture node = new WatchFixture(new WatchLimits(64, 1 << 20, 2, Duration.ofHours(1)));
 
     @AfterEach
     void close() {

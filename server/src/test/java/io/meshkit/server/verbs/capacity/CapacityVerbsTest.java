@@ -11,6 +11,8 @@ import io.meshkit.options.Scope;
 import io.meshkit.server.access.TestAccess;
 import io.meshkit.server.admission.Admission;
 import io.meshkit.server.admission.AdmissionLimits;
+import io.meshkit.server.admission.CallKind;
+import io.meshkit.server.admission.Permit;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.upkeep.PeerRetention;
 import io.meshkit.server.verbs.FakeReplica;
@@ -36,7 +38,7 @@ class CapacityVerbsTest {
     @TempDir
     Path directory;
 
-    private static final AdmissionLimits LIMITS = new AdmissionLimits(50, 100, 7, 20, 10);
+    private static final AdmissionLimits LIMITS = new AdmissionLimits(50, 100, 7, 20, 10, 1, 10, 10, 1 << 20, 1 << 20, 1 << 20);
 
     private final FakeReplica replica = new FakeReplica();
     private final Admission admission = new Admission(() -> LIMITS, () -> 0, new MetricRegistry());
@@ -80,7 +82,7 @@ class CapacityVerbsTest {
         register("p1");
         register("p2");
         Files.write(Files.createDirectory(directory.resolve("store")).resolve("x"), new byte[1_234]);
-        try (Admission.Permit permit = admission.admit("tester", Admission.Kind.ORDINARY)) {
+        try (Permit permit = admission.admit("tester", () -> false, "GetCapacity", CallKind.SMALL)) {
             GetCapacityResponse capacity = capacity();
             assertThat(capacity.getRecordsList())
                     .contains(RecordCapacity.newBuilder()

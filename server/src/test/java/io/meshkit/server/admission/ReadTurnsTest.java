@@ -1,7 +1,6 @@
 package io.meshkit.server.admission;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
@@ -11,19 +10,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class ListQueueTest {
+class ReadTurnsTest {
     private static final long HOUR_MS = 3_600_000;
     private static final int MIB = 1 << 20;
 
     private long nowNanos;
-    private final ListQueue queue =
-            new ListQueue(() -> new ListLimits(1, 3 * MIB), () -> nowNanos, new MetricRegistry());
+    private final AdmissionLimits limits = new AdmissionLimits(0, 1, 9_000, 9_000, 0, 1, 1, 1, 100 * MIB, MIB, MIB);
+    private final Admission admission = new Admission(() -> limits, () -> nowNanos, new MetricRegistry());
 
-    private record Call(ListQueue.Turn turn, CompletableFuture<Void> taken) {}
+    private record Call(Permit permit, CompletableFuture<Void> taken) {}
 
     private Call list(String identity, long remainingMs) {
-        ListQueue.Turn turn = queue.turn(identity);
-        return new Call(turn, turn.take(remainingMs));
+        return read(identity, CallKind.LIST, remainingMs);
+    }
+
+    private Call read(String identity, CallKind kind, long remainingMs) {
+        Permit permit = admission.admit(identity, () -> false, kind.name(), kind);
+        return new Call(permit, permit.takeTurn(remainingMs));
     }
 
     private static RegistryException refusal(Call call) {
@@ -41,8 +44,8 @@ class ListQueueTest {
         assertThat(running.taken()).isCompleted();
         assertThat(second.taken()).isNotDone();
 
-        running.turn().release();
-        second.turn().release();
+        running.permit().releaseTurn();
+        second.permit().releaseTurn();
 
         assertThat(other.taken()).isCompleted();
         assertThat(third.taken()).isNotDone();
@@ -53,7 +56,7 @@ class ListQueueTest {
         for (int i = 0; i < 50; i++) {
             Call slow = list("greedy", HOUR_MS);
             nowNanos += TimeUnit.SECONDS.toNanos(1);
-            slow.turn().release();
+            slow.permit().releaseTurn();
         }
         for (int i = 0; i < 2_000; i++) {
             list("greedy", 2 * HOUR_MS);
@@ -74,23 +77,32 @@ class ListQueueTest {
         Call cancelled = list("a", HOUR_MS);
         Call patient = list("a", HOUR_MS);
         assertThat(refusal(impatient).code()).isEqualTo(ErrorCode.OVERLOADED);
-        cancelled.turn().ended();
+        cancelled.permit().close();
 
-        running.turn().ended();
+        running.permit().close();
 
         assertThat(patient.taken()).isCompleted();
     }
 
     @Test
-    void undeliveredResponses_limitOnlyFurtherLargeOnesOfIdentitiesThatHaveSome() {
-        ListQueue.Turn unread = queue.turn("slow");
-        unread.respond(3 * MIB);
+    void scans_waitForEachOther_butListsDoNotWaitForThem() {
+        assertThat(read("a", CallKind.SCAN, HOUR_MS).taken()).isCompleted();
 
-        assertThatThrownBy(() -> queue.turn("slow").respond(MIB)).hasMessageContaining("large responses");
-        queue.turn("slow").respond(ListQueue.LARGE_BYTES - 1);
-        queue.turn("other").respond(MIB);
+        assertThat(read("a", CallKind.SCAN, HOUR_MS).taken()).isNotDone();
+        assertThat(list("b", HOUR_MS).taken()).isCompleted();
+    }
 
-        unread.ended();
-        queue.turn("other").respond(MIB);
+    @Test
+    void smallReads_takeTurnsOnlyShortlyAfterALargeResponseToTheirIdentity() {
+        list("other", HOUR_MS);
+        Call first = read("a", CallKind.SMALL, HOUR_MS);
+        assertThat(first.taken()).isCompleted();
+
+        first.permit().noteLargeResponse();
+
+        assertThat(read("a", CallKind.SMALL, HOUR_MS).taken()).isNotDone();
+        assertThat(read("b", CallKind.SMALL, HOUR_MS).taken()).isCompleted();
+        nowNanos += TimeUnit.SECONDS.toNanos(1);
+        assertThat(read("a", CallKind.SMALL, HOUR_MS).taken()).isCompleted();
     }
 }

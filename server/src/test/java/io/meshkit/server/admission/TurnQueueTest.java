@@ -6,19 +6,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.server.admission.MutationQueue.Turn;
+import io.meshkit.server.admission.TurnQueue.Turn;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class MutationQueueTest {
+class TurnQueueTest {
     private static final int RUNNING_MAX = 100;
 
     private final MetricRegistry metrics = new MetricRegistry();
     private long nowNanos;
-    private final MutationQueue queue = new MutationQueue(RUNNING_MAX, () -> nowNanos, metrics);
+    private final TurnQueue queue = TurnQueue.ofMutations(RUNNING_MAX, () -> nowNanos, metrics);
 
     private List<Turn> join(String identity, int count) {
         return Stream.generate(() -> queue.join(identity)).limit(count).toList();
@@ -51,10 +51,10 @@ class MutationQueueTest {
     @Test
     void whileAMutationIsSlow_onlyFewRun_untilItHasEnded() {
         Turn slow = queue.join("a");
-        nowNanos += MutationQueue.SLOW_NANOS;
+        nowNanos += TurnQueue.SLOW_NANOS;
 
         join("a", RUNNING_MAX);
-        assertThat(waiting()).isEqualTo(1 + RUNNING_MAX - MutationQueue.RUNNING_MIN);
+        assertThat(waiting()).isEqualTo(1 + RUNNING_MAX - TurnQueue.MUTATIONS_RUNNING_MIN);
 
         slow.close();
         assertThat(waiting()).isEqualTo(0);

@@ -1,0 +1,117 @@
+package io.meshkit.server.admission;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What one identity holds of this node's pools, and how fast it calls. Thread-safe; it takes no lock for a charge, because
+ * a virtual thread that holds one can wait long for the CPU.
+ */
+final class Account {
+    /** So many {@link Overdue} calls of an identity are still served, so that a flood does not cause refusals for others. */
+    static final int OVERDUE_PER_SECOND = 10;
+
+    private static final long EXPENSIVE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    final String identity;
+    final TokenBucket overdue;
+
+    /** Both are indexed by {@link Pool#slot}. The totals are shared by all accounts of the node. */
+    private final AtomicLongArray held = new AtomicLongArray(Pool.SLOTS);
+
+    private final AtomicLongArray totals;
+
+    /** When each RPC last had a large response for this identity. */
+    private final Map<String, Long> largeResponseNanos = new ConcurrentHashMap<>();
+
+    private volatile Rate rate;
+
+    /** @param bucket null if there is no rate limit */
+    private record Rate(long opsPerSecond, long burstOps, @Nullable TokenBucket bucket) {
+        static Rate of(AdmissionLimits limits, long nowNanos) {
+            long ops = limits.identityOpsPerSecond();
+            long burst = limits.identityBurstOps();
+            return new Rate(ops, burst, ops == 0 ? null : new TokenBucket(ops, burst, nowNanos));
+        }
+    }
+
+    Account(String identity, AtomicLongArray totals, AdmissionLimits limits, long nowNanos) {
+        this.identity = identity;
+        this.totals = totals;
+        this.overdue = new TokenBucket(OVERDUE_PER_SECOND, OVERDUE_PER_SECOND, nowNanos);
+        this.rate = Rate.of(limits, nowNanos);
+    }
+
+    /**
+     * Counts a call against the rate limit. A changed limit begins with a full bucket.
+     *
+     * @return 0, or the nanoseconds until the call would be allowed
+     */
+    long takeFromRate(AdmissionLimits limits, long nowNanos) {
+        Rate known = rate;
+        if (known.opsPerSecond() != limits.identityOpsPerSecond() || known.burstOps() != limits.identityBurstOps()) {
+            known = Rate.of(limits, nowNanos);
+            rate = known;
+        }
+        return known.bucket() == null ? 0 : known.bucket().take(nowNanos);
+    }
+
+    boolean hasRoom(Resource resource, Pool pool, long amount, AdmissionLimits limits) {
+        return hasRoom(resource, pool, amount, limits, totals.get(pool.slot(resource)));
+    }
+
+    private boolean hasRoom(Resource resource, Pool pool, long amount, AdmissionLimits limits, long total) {
+        // The reserve is for the others, not for the identity that has filled the shared pool.
+        if (pool == Pool.RESERVE && held(resource) + amount > limits.size(resource, Pool.SHARED)) {
+            return false;
+        }
+        return pool.allows(limits.size(resource, pool) - total - amount, held.get(pool.slot(resource)));
+    }
+
+    /** Charges the amount if the pool has room for it. */
+    boolean tryCharge(Resource resource, Pool pool, long amount, AdmissionLimits limits) {
+        int slot = pool.slot(resource);
+        for (long total = totals.get(slot); hasRoom(resource, pool, amount, limits, total); total = totals.get(slot)) {
+            if (totals.compareAndSet(slot, total, total + amount)) {
+                held.addAndGet(slot, amount);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Charges the amount whatever the limit is, or refunds it if it is negative. */
+    void add(int slot, long amount) {
+        totals.addAndGet(slot, amount);
+        held.addAndGet(slot, amount);
+    }
+
+    long held(Resource resource) {
+        return sum(held, resource);
+    }
+
+    static long sum(AtomicLongArray amounts, Resource resource) {
+        return amounts.get(Pool.SHARED.slot(resource))
+                + amounts.get(Pool.RESERVE.slot(resource))
+                + amounts.get(Pool.PRIORITY.slot(resource));
+    }
+
+    void noteLargeResponse(String method, long nowNanos) {
+        largeResponseNanos.put(method, nowNanos);
+    }
+
+    /** Whether the RPC has just had a large response, which suggests that its next call is as expensive as a list. */
+    boolean hadLargeResponse(String method, long nowNanos) {
+        Long last = largeResponseNanos.get(method);
+        return last != null && nowNanos - last < EXPENSIVE_NANOS;
+    }
+
+    /** Whether a new account would be the same. Every call and stream holds some memory. */
+    boolean isIdle(long nowNanos) {
+        TokenBucket bucket = rate.bucket();
+        return held(Resource.MEMORY) == 0 && (bucket == null || bucket.isFull(nowNanos));
+    }
+}

@@ -1,0 +1,70 @@
+package io.meshkit.server.admission;
+
+import io.grpc.MethodDescriptor;
+import io.meshkit.options.Scope;
+import java.util.List;
+import java.util.Map;
+
+/** How the stages of admission treat the calls of an RPC. */
+public enum CallKind {
+    KEEP_ALIVE(Resource.CALLS),
+    /** An RPC that needs {@code mesh.admin}. */
+    ADMINISTRATION(Resource.CALLS),
+    /** A mutation, or a read of one record. */
+    SMALL(Resource.CALLS),
+    /** A read of one page. */
+    LIST(Resource.CALLS),
+    /** A read of all records of a kind, which can take seconds. */
+    SCAN(Resource.CALLS),
+    WATCH(Resource.WATCHES),
+    XDS_STREAM(Resource.XDS_STREAMS),
+    PROBE_STREAM(Resource.PROBE_STREAMS);
+
+    private static final String KEEP_ALIVE_METHOD = "meshkit.v1.LeaseService/KeepAlive";
+    private static final List<String> LIST_PREFIXES = List.of("/List", "/Diff");
+    private static final List<String> SCAN_PREFIXES =
+            List.of("/Simulate", "/Count", "/Summarize", "/Hash", "/GetStateHash");
+
+    /** Each call holds one of these. */
+    final Resource resource;
+
+    CallKind(Resource resource) {
+        this.resource = resource;
+    }
+
+    /** @param scopes by full method name */
+    static CallKind of(MethodDescriptor<?, ?> method, Map<String, Scope> scopes) {
+        String name = method.getFullMethodName();
+        if (!method.getType().serverSendsOneMessage()) {
+            return name.startsWith("envoy.") ? XDS_STREAM : name.endsWith("/WatchProbes") ? PROBE_STREAM : WATCH;
+        }
+        if (name.equals(KEEP_ALIVE_METHOD)) {
+            return KEEP_ALIVE;
+        }
+        if (scopes.get(name) == Scope.SCOPE_ADMIN) {
+            return ADMINISTRATION;
+        }
+        int slash = name.indexOf('/');
+        return startsWithAny(name, slash, LIST_PREFIXES)
+                ? LIST
+                : startsWithAny(name, slash, SCAN_PREFIXES) ? SCAN : SMALL;
+    }
+
+    private static boolean startsWithAny(String name, int offset, List<String> prefixes) {
+        for (String prefix : prefixes) {
+            if (name.startsWith(prefix, offset)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Such calls have no rate limit, and may use {@link Pool#PRIORITY}. */
+    boolean hasPriority() {
+        return this == KEEP_ALIVE || this == ADMINISTRATION;
+    }
+
+    boolean isStream() {
+        return resource != Resource.CALLS;
+    }
+}

@@ -1,0 +1,95 @@
+package io.meshkit.server.admission;
+
+import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
+import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.ServerCall;
+import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.NegotiatedTransport;
+import io.omnirelay.transport.NegotiatedTransport.Encoding;
+
+/**
+ * A call whose messages are charged to its permit. It relies on the transport to end every call with exactly one of
+ * {@code onComplete} and {@code onCancel}, after it has let go of the responses.
+ */
+abstract class ChargedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
+    /** A message is rarely more than so many times as long in JSON as in protobuf. */
+    private static final int JSON_PER_PROTOBUF = 3;
+
+    final Permit permit;
+    final StalledStreams stalled;
+
+    ChargedCall(ServerCall<Q, R> call, Permit permit, StalledStreams stalled) {
+        super(call);
+        this.permit = permit;
+        this.stalled = stalled;
+    }
+
+    /** The unsent bytes that are charged when the call is admitted, so that small responses are never refused. */
+    abstract int prepaidBytes();
+
+    /** The transport accepts more. */
+    void ready() {}
+
+    void ended() {
+        permit.close();
+    }
+
+    /** Ends the call against the will of its handler. */
+    void fail(RegistryException error) {
+        Errors.close(this, error);
+    }
+
+    /** The bytes that the transport holds until the client has received the response. */
+    final long sizeOf(R response) {
+        NegotiatedTransport transport = getAttributes().get(NegotiatedTransport.KEY);
+        boolean json = transport != null && transport.encoding() == Encoding.JSON;
+        return MessageSizes.encoded(response) * (json ? JSON_PER_PROTOBUF : 1);
+    }
+
+    final ServerCall.Listener<Q> listen(ServerCall.Listener<Q> handler) {
+        return new SimpleForwardingServerCallListener<>(handler) {
+            private boolean refused;
+
+            @Override
+            public void onMessage(Q request) {
+                if (refused) {
+                    return;
+                }
+                // A stream of requests declares what it keeps of them with Permit.holdState.
+                boolean kept = getMethodDescriptor().getType().clientSendsOneMessage();
+                if (kept && !permit.tryCharge(Resource.MEMORY, MessageSizes.inHeap(request))) {
+                    refused = true;
+                    fail(permit.refusal(Resource.MEMORY));
+                    return;
+                }
+                super.onMessage(request);
+            }
+
+            @Override
+            public void onHalfClose() {
+                if (!refused) {
+                    super.onHalfClose();
+                }
+            }
+
+            @Override
+            public void onReady() {
+                ready();
+                super.onReady();
+            }
+
+            @Override
+            public void onCancel() {
+                ended();
+                super.onCancel();
+            }
+
+            @Override
+            public void onComplete() {
+                ended();
+                super.onComplete();
+            }
+        };
+    }
+}

@@ -1,0 +1,92 @@
+package io.meshkit.server.admission;
+
+import com.google.protobuf.Message;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor.PrototypeMarshaller;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.Commands;
+import io.omnirelay.transport.Errors;
+import org.jspecify.annotations.Nullable;
+
+/** A call with one response, which is replaced by an error if the identity has too many others in flight. */
+final class ChargedUnaryCall<Q, R> extends ChargedCall<Q, R> {
+    static final int SMALL_BYTES = 2 << 10;
+
+    /** After a response of this size, the identity's next reads of the same RPC take turns like lists. */
+    static final int LARGE_BYTES = 64 << 10;
+
+    private @Nullable RegistryException refusal;
+
+    ChargedUnaryCall(ServerCall<Q, R> call, Permit permit, StalledStreams stalled) {
+        super(call, permit, stalled);
+    }
+
+    @Override
+    int prepaidBytes() {
+        return SMALL_BYTES;
+    }
+
+    @Override
+    public void sendMessage(R response) {
+        Resource exhausted = charge(response);
+        if (exhausted == null) {
+            super.sendMessage(response);
+        } else {
+            refusal = isMutation() ? dropped(permit.refusal(exhausted)) : permit.refusal(exhausted);
+        }
+    }
+
+    /** Returns the resource that has no room for the response, or null if it was charged. */
+    private @Nullable Resource charge(R response) {
+        long bytes = sizeOf(response);
+        boolean large = bytes >= LARGE_BYTES;
+        if (large) {
+            permit.noteLargeResponse();
+            if (permit.kind == CallKind.LIST
+                    && !permit.tryCharge(Resource.LIST_RESPONSES, MessageSizes.encoded(response))) {
+                return Resource.LIST_RESPONSES;
+            }
+        }
+        if (bytes <= SMALL_BYTES || permit.tryCharge(Resource.RESPONSES, bytes)) {
+            return null;
+        }
+        stalled.endAll();
+        // Large reads must not cost an identity its other responses, least of all those of applied mutations.
+        return (!large || isMutation()) && permit.tryCharge(Resource.MEMORY, bytes) ? null : Resource.RESPONSES;
+    }
+
+    private boolean isMutation() {
+        return getMethodDescriptor().getRequestMarshaller() instanceof PrototypeMarshaller<Q> marshaller
+                && marshaller.getMessagePrototype() instanceof Message request
+                && Commands.isMutation(request.getDescriptorForType());
+    }
+
+    /** OVERLOADED would promise that nothing has changed. */
+    private static RegistryException dropped(RegistryException overloaded) {
+        return new RegistryException(RegistryException.detail(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "the response was dropped, because " + overloaded.detail().getMessage(),
+                        "retry with the same request id to get the outcome")
+                .setRetryDelay(overloaded.detail().getRetryDelay())
+                .build());
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        // Before the caller learns that the call is over, so that its next call is not refused because of this one.
+        permit.refund(Resource.CALLS, 1);
+        try {
+            if (refusal == null) {
+                super.close(status, trailers);
+            } else {
+                Errors.close(delegate(), refusal);
+            }
+        } finally {
+            // Only now, because REST encodes the response when the call is closed.
+            permit.releaseTurn();
+        }
+    }
+}

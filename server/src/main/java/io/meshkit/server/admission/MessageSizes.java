@@ -1,0 +1,93 @@
+package io.meshkit.server.admission;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.Value;
+import io.grpc.InternalMetadata;
+import io.grpc.Metadata;
+import io.omnirelay.transport.EncodedMessage;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Estimates the memory that messages take. A parsed message can take 30 times as much as its encoded form. */
+public final class MessageSizes {
+    /** A message with its header and fields, a string with its array, or an entry of a hash table. */
+    private static final int OBJECT_BYTES = 48;
+
+    /** The fields of each type that can hold any number of objects. */
+    private static final Map<Descriptor, List<FieldDescriptor>> NESTING = new ConcurrentHashMap<>();
+
+    private MessageSizes() {}
+
+    /** The length of a message in protobuf. */
+    static long encoded(Object message) {
+        return switch (message) {
+            case Message parsed -> parsed.getSerializedSize();
+            case EncodedMessage encoded -> encoded.bytes();
+            case byte[] bytes -> bytes.length;
+            default -> throw new IllegalArgumentException("unknown kind of message: " + message.getClass());
+        };
+    }
+
+    /** The heap that a message takes. A string can take two bytes for each of its encoded ones. */
+    public static long inHeap(Object message) {
+        return 2 * encoded(message) + (message instanceof Message parsed ? OBJECT_BYTES * objects(parsed) : 0);
+    }
+
+    static long of(Metadata headers) {
+        long bytes = 0;
+        for (byte[] part : InternalMetadata.serialize(headers)) {
+            bytes += OBJECT_BYTES / 2 + part.length;
+        }
+        return bytes;
+    }
+
+    private static long objects(Message message) {
+        if (message instanceof Struct struct) {
+            return objects(struct);
+        }
+        long count = 1;
+        for (FieldDescriptor field : NESTING.computeIfAbsent(message.getDescriptorForType(), MessageSizes::nesting)) {
+            if (!field.isRepeated()) {
+                count += message.hasField(field) ? objects((Message) message.getField(field)) : 0;
+            } else if (field.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
+                count += message.getRepeatedFieldCount(field);
+            } else {
+                for (Object element : (List<?>) message.getField(field)) {
+                    // An entry of a map has a key and a value too.
+                    count += objects((Message) element) + (field.isMapField() ? 3 : 0);
+                }
+            }
+        }
+        return count;
+    }
+
+    /** Documents are walked through their own accessors, because the generic ones would copy every map. */
+    private static long objects(Struct struct) {
+        long count = 2;
+        for (Value value : struct.getFieldsMap().values()) {
+            count += 3 + objects(value);
+        }
+        return count;
+    }
+
+    private static long objects(Value value) {
+        if (value.hasStructValue()) {
+            return 1 + objects(value.getStructValue());
+        }
+        long count = 2;
+        for (Value element : value.getListValue().getValuesList()) {
+            count += objects(element);
+        }
+        return count;
+    }
+
+    private static List<FieldDescriptor> nesting(Descriptor type) {
+        return type.getFields().stream()
+                .filter(field -> field.isRepeated() || field.getJavaType() == FieldDescriptor.JavaType.MESSAGE)
+                .toList();
+    }
+}

@@ -1,0 +1,203 @@
+package io.meshkit.server.admission;
+
+import io.grpc.Context;
+import io.meshkit.api.RegistryException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that one admitted call holds: its charges to the identity's account, and its turn to read. Closing the permit
+ * returns all of it, and a closed permit charges nothing more. Thread-safe.
+ */
+public final class Permit implements AutoCloseable {
+    static final Context.Key<Permit> KEY = Context.key("permit");
+
+    private static final List<Pool> POOLS = List.of(Pool.values());
+    private static final CompletableFuture<Void> AT_ONCE = CompletableFuture.completedFuture(null);
+
+    final CallKind kind;
+
+    private final Admission admission;
+    private final Account account;
+    private final String method;
+    private final BooleanSupplier isAdministrator;
+
+    /** Indexed by {@link Pool#slot}. */
+    private final long[] charged = new long[Pool.SLOTS];
+
+    private long stateBytes;
+    private TurnQueue.@Nullable Turn turn;
+    private boolean closed;
+
+    Permit(Admission admission, Account account, String method, CallKind kind, BooleanSupplier isAdministrator) {
+        this.admission = admission;
+        this.account = account;
+        this.method = method;
+        this.kind = kind;
+        this.isAdministrator = isAdministrator;
+    }
+
+    /** @throws IllegalStateException outside a call that was admitted: a bug */
+    public static Permit current() {
+        Permit permit = KEY.get();
+        if (permit == null) {
+            throw new IllegalStateException("no call was admitted in this context");
+        }
+        return permit;
+    }
+
+    /**
+     * Completes when the current call may read from the store, or fails with OVERLOADED. Only expensive reads of clients
+     * have to wait. The turn lasts until the response has been encoded.
+     */
+    public static CompletableFuture<Void> takeTurnOfCall(long remainingMs) {
+        Permit permit = KEY.get();
+        return permit == null ? AT_ONCE : permit.takeTurn(remainingMs);
+    }
+
+    /** Lets other reads run while the current call waits for something else. */
+    public static void releaseTurnOfCall() {
+        Permit permit = KEY.get();
+        if (permit != null) {
+            permit.releaseTurn();
+        }
+    }
+
+    /**
+     * Declares how much heap the state of this stream takes now.
+     *
+     * @throws RegistryException OVERLOADED if the identity may not have that much; the stream must then end
+     */
+    public synchronized void holdState(long bytes) {
+        if (bytes > stateBytes) {
+            chargeExactly(Resource.MEMORY, bytes - stateBytes);
+        } else {
+            refund(Resource.MEMORY, stateBytes - bytes);
+        }
+        stateBytes = bytes;
+    }
+
+    synchronized CompletableFuture<Void> takeTurn(long remainingMs) {
+        releaseTurn();
+        TurnQueue queue = closed ? null : queue();
+        if (queue == null) {
+            return AT_ONCE;
+        }
+        turn = queue.join(account.identity);
+        return turn.started(remainingMs);
+    }
+
+    private @Nullable TurnQueue queue() {
+        return switch (kind) {
+            case LIST -> admission.lists;
+            case SCAN -> admission.scans;
+            case SMALL -> account.hadLargeResponse(method, admission.nanoTime.getAsLong()) ? admission.lists : null;
+            case KEEP_ALIVE, ADMINISTRATION, WATCH, XDS_STREAM, PROBE_STREAM -> null;
+        };
+    }
+
+    synchronized void releaseTurn() {
+        if (turn != null) {
+            turn.close();
+            turn = null;
+        }
+    }
+
+    void noteLargeResponse() {
+        account.noteLargeResponse(method, admission.nanoTime.getAsLong());
+    }
+
+    /** @throws RegistryException OVERLOADED if {@link #tryCharge} fails */
+    void charge(Resource resource, long amount) {
+        if (!tryCharge(resource, amount)) {
+            throw refusal(resource);
+        }
+    }
+
+    /** Charges one message. One that is larger than the shared pool is admitted when that pool is nearly unused. */
+    boolean tryCharge(Resource resource, long amount) {
+        long shared = admission.limits.get().size(resource, Pool.SHARED);
+        return tryChargeExactly(resource, Math.min(amount, shared - shared / 4));
+    }
+
+    private void chargeExactly(Resource resource, long amount) {
+        if (!tryChargeExactly(resource, amount)) {
+            throw refusal(resource);
+        }
+    }
+
+    private synchronized boolean tryChargeExactly(Resource resource, long amount) {
+        if (closed) {
+            return true;
+        }
+        AdmissionLimits limits = admission.limits.get();
+        for (Pool pool : POOLS) {
+            if (mayUse(pool) && account.tryCharge(resource, pool, amount, limits)) {
+                charged[pool.slot(resource)] += amount;
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Charges what the node holds already, even beyond the limit. */
+    synchronized void overdraw(Resource resource, long amount) {
+        if (!tryChargeExactly(resource, amount)) {
+            Pool pool = poolWithRoom(resource);
+            int slot = (pool == null ? Pool.SHARED : pool).slot(resource);
+            account.add(slot, amount);
+            charged[slot] += amount;
+        }
+    }
+
+    boolean hasRoom(Resource resource) {
+        return poolWithRoom(resource) != null;
+    }
+
+    private @Nullable Pool poolWithRoom(Resource resource) {
+        AdmissionLimits limits = admission.limits.get();
+        for (Pool pool : POOLS) {
+            if (mayUse(pool) && account.hasRoom(resource, pool, 1, limits)) {
+                return pool;
+            }
+        }
+        return null;
+    }
+
+    private boolean mayUse(Pool pool) {
+        return pool != Pool.PRIORITY || kind.hasPriority() || isAdministrator.getAsBoolean();
+    }
+
+    RegistryException refusal(Resource resource) {
+        return admission.refusal(account, resource);
+    }
+
+    /** Returns at most the amount, to the reserves first. */
+    synchronized void refund(Resource resource, long amount) {
+        long left = amount;
+        for (int i = POOLS.size() - 1; i >= 0 && left > 0; i--) {
+            left -= refund(POOLS.get(i).slot(resource), left);
+        }
+    }
+
+    private long refund(int slot, long amountMax) {
+        long amount = Math.min(amountMax, charged[slot]);
+        if (amount > 0) {
+            charged[slot] -= amount;
+            account.add(slot, -amount);
+        }
+        return amount;
+    }
+
+    /** Closing it again does nothing. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        releaseTurn();
+        for (int slot = 0; slot < charged.length; slot++) {
+            refund(slot, Long.MAX_VALUE);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.meshkit.server.admission;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+
+/**
+ * The streams whose clients have not received what was sent to them. They are left alone until another call needs their
+ * memory. Otherwise a few frozen instances could block a whole fleet that shares their identity. Thread-safe.
+ */
+final class StalledStreams {
+    static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private static final long CHECK_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private final LongSupplier nanoTime;
+    private final Map<ChargedStream<?, ?>, Long> sinceNanos = new ConcurrentHashMap<>();
+    private final AtomicLong checkedNanos;
+
+    StalledStreams(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.checkedNanos = new AtomicLong(nanoTime.getAsLong());
+    }
+
+    void add(ChargedStream<?, ?> stream) {
+        sinceNanos.put(stream, nanoTime.getAsLong());
+    }
+
+    void remove(ChargedStream<?, ?> stream) {
+        sinceNanos.remove(stream);
+    }
+
+    /** Ends the streams that have stalled for long. The caller must not hold the lock of a stream. */
+    void endAll() {
+        long now = nanoTime.getAsLong();
+        long checked = checkedNanos.get();
+        if (now - checked < CHECK_INTERVAL_NANOS || !checkedNanos.compareAndSet(checked, now)) {
+            return;
+        }
+        sinceNanos.forEach((stream, since) -> {
+            if (now - since >= STALLED_NANOS) {
+                stream.fail(RegistryException.of(
+                        ErrorCode.OVERLOADED,
+                        "the client has stopped reading this stream, and the node needs its memory",
+                        "resume the stream, and read its messages as they arrive"));
+            }
+        });
+    }
+}

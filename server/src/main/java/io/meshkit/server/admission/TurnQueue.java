@@ -1,0 +1,153 @@
+package io.meshkit.server.admission;
+
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.api.RegistryException;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+
+/**
+ * Lets only a limited number of expensive calls run at a time. The others wait, identities take turns, and a call that
+ * would wait too long is refused before any work is done for it. Without such a queue, an overloaded node finishes every
+ * call just after its caller has given up. Thread-safe.
+ */
+public final class TurnQueue {
+    /** So many mutations may always run, so that a few stuck ones do not hold up the others. */
+    static final int MUTATIONS_RUNNING_MIN = 64;
+
+    /** While a call has been running for longer, only the minimum number of calls may run. */
+    static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /**
+     * @param name       the label of its refusals
+     * @param waitMaxMs  the longest wait, if that is less than half of the call's remaining time
+     * @param retryMinMs with {@code retryMaxMs}, the range of the delay that a refusal asks for
+     */
+    private record Policy(
+            String name,
+            IntSupplier runningMin,
+            IntSupplier runningMax,
+            long waitMaxMs,
+            long retryMinMs,
+            long retryMaxMs) {}
+
+    private final Policy policy;
+    private final LongSupplier nanoTime;
+    private final Refusals refusals;
+
+    private final FairQueue<Turn> waiting = new FairQueue<>();
+    private final WaitEstimate estimate = new WaitEstimate();
+
+    /** The oldest comes first. */
+    private final SequencedSet<Turn> running = new LinkedHashSet<>();
+
+    private TurnQueue(Policy policy, LongSupplier nanoTime, MetricRegistry metrics) {
+        this.policy = policy;
+        this.nanoTime = nanoTime;
+        this.refusals = new Refusals(metrics);
+    }
+
+    /**
+     * Starts only as many mutations as the quorum answers quickly. They wait for at most 2.5 s, because callers that send
+     * no deadline also give up, often after about 5 s.
+     *
+     * @param runningMax enough to fill the log entries in flight and the next one
+     */
+    public static TurnQueue ofMutations(int runningMax, LongSupplier nanoTime, MetricRegistry metrics) {
+        Policy policy = new Policy("mutations", () -> MUTATIONS_RUNNING_MIN, () -> runningMax, 2_500, 500, 2_500);
+        TurnQueue queue = new TurnQueue(policy, nanoTime, metrics);
+        metrics.registerGauge("meshkit_admission_mutations_waiting", queue::waiting);
+        return queue;
+    }
+
+    /** Starts only a few lists, because one can cost a thousand times as much as another call. */
+    static TurnQueue ofLists(IntSupplier runningMax, LongSupplier nanoTime, MetricRegistry metrics) {
+        return new TurnQueue(
+                new Policy("lists", runningMax, runningMax, Long.MAX_VALUE, 100, 2_000), nanoTime, metrics);
+    }
+
+    synchronized int waiting() {
+        return waiting.size();
+    }
+
+    /** The turn must be closed when the work has ended, or when its caller has gone. */
+    public synchronized Turn join(String identity) {
+        int concurrency = Math.max(policy.runningMin().getAsInt(), running.size());
+        Turn turn = new Turn(identity, estimate.waitMs(waiting.ahead(identity), concurrency));
+        waiting.add(identity, turn);
+        startNext();
+        return turn;
+    }
+
+    private void startNext() {
+        long now = nanoTime.getAsLong();
+        while (!waiting.isEmpty() && hasRoom(now)) {
+            Turn next = waiting.removeNext();
+            if (next.started.complete(null)) {
+                next.sinceNanos = now;
+                running.add(next);
+            }
+        }
+    }
+
+    private boolean hasRoom(long nowNanos) {
+        return running.size() < policy.runningMin().getAsInt()
+                || (running.size() < policy.runningMax().getAsInt()
+                        && nowNanos - running.getFirst().sinceNanos < SLOW_NANOS);
+    }
+
+    private RegistryException refusal(long retryMs) {
+        return refusals.jittered(
+                policy.name(),
+                "too many " + policy.name() + " are waiting on this node",
+                Math.clamp(retryMs, policy.retryMinMs(), policy.retryMaxMs()));
+    }
+
+    /** One call's place in the queue. */
+    public final class Turn implements AutoCloseable {
+        private final String identity;
+        private final long expectedWaitMs;
+        private final CompletableFuture<Void> started = new CompletableFuture<>();
+        private long sinceNanos;
+
+        private Turn(String identity, long expectedWaitMs) {
+            this.identity = identity;
+            this.expectedWaitMs = expectedWaitMs;
+        }
+
+        public boolean isWaiting() {
+            return !started.isDone();
+        }
+
+        /**
+         * Completes when the call may start, or fails with OVERLOADED after at most half of the remaining time. It fails
+         * immediately if the queue is expected to take longer than that.
+         */
+        public CompletableFuture<Void> started(long remainingMs) {
+            if (!isWaiting()) {
+                return started;
+            }
+            long waitMaxMs = Math.min(remainingMs / 2, policy.waitMaxMs());
+            return expectedWaitMs > waitMaxMs
+                    ? CompletableFuture.failedFuture(refusal(expectedWaitMs))
+                    : started.orTimeout(waitMaxMs, TimeUnit.MILLISECONDS)
+                            .exceptionallyCompose(late -> CompletableFuture.failedFuture(refusal(expectedWaitMs)));
+        }
+
+        @Override
+        public void close() {
+            synchronized (TurnQueue.this) {
+                // A caller that has gone is not counted as refused when its time runs out.
+                started.complete(null);
+                waiting.remove(identity, this);
+                if (running.remove(this)) {
+                    estimate.add(nanoTime.getAsLong() - sinceNanos);
+                }
+                startNext();
+            }
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package io.meshkit.server.xds;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import java.util.function.Supplier;
+
+/**
+ * The encoded resources that depend on what a client says about itself, such as its zone. Clients can make up any number
+ * of variants, so the node keeps only the most recently used ones. Thread-safe.
+ */
+final class ClientVariants {
+    /** The entry itself, and the client's region and zone. */
+    private static final int ENTRY_BYTES = 256 + 4 * XdsStream.TEXT_MAX;
+
+    private final Cache<Object, EncodedResource> cache = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(Runtime.getRuntime().maxMemory() / 32)
+            .<Object, EncodedResource>weigher(
+                    (key, resource) -> ENTRY_BYTES + 2 * resource.body().getValue().size())
+            .build();
+
+    EncodedResource get(Object key, Supplier<EncodedResource> encoder) {
+        return cache.asMap().computeIfAbsent(key, same -> encoder.get());
+    }
+}
