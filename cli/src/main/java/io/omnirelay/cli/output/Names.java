@@ -7,8 +7,8 @@ import com.google.protobuf.ProtocolMessageEnum;
 import com.google.protobuf.Timestamp;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.omnirelay.transport.internal.ValidTimes;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -19,7 +19,8 @@ public final class Names {
 
     /** The short name; empty for "unspecified". */
     public static String of(ProtocolMessageEnum value) {
-        return of(value.getValueDescriptor());
+        // An unknown number has no descriptor. It may come from a newer registry, or from an earlier release's data.
+        return value.toString().equals("UNRECOGNIZED") ? "unknown" : of(value.getValueDescriptor());
     }
 
     public static String of(EnumValueDescriptor value) {
@@ -86,9 +87,7 @@ public final class Names {
         if (time.equals(Timestamp.getDefaultInstance())) {
             return "";
         }
-        return Instant.ofEpochSecond(time.getSeconds(), time.getNanos())
-                .truncatedTo(ChronoUnit.SECONDS)
-                .toString();
+        return Instant.ofEpochSecond(ValidTimes.nearest(time).getSeconds()).toString();
     }
 
     /** {@code 3d 4h}, {@code 5m 2s}, {@code 12s}: the two largest units. */

@@ -5,6 +5,7 @@ import io.grpc.Context;
 import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.PrototypeMarshaller;
 import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServiceDescriptor;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -17,6 +18,7 @@ import io.meshkit.domain.access.VerbRule;
 import io.meshkit.options.VerbKind;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.verbs.NodeVerbs.Handler;
+import io.meshkit.server.verbs.validation.RequestValidator;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.ErrorDetail;
@@ -65,7 +67,9 @@ public final class Services {
      */
     public List<ServerServiceDefinition> bind() {
         return Contract.SERVICES.stream()
-                .map(service -> isWatch(service) ? watches.apply(service) : bind(service))
+                .map(service -> isWatch(service)
+                        ? ServerInterceptors.intercept(watches.apply(service), RequestValidator.ofStreams())
+                        : bind(service))
                 .toList();
     }
 
@@ -91,7 +95,12 @@ public final class Services {
 
     /** Answers the current caller like this RPC of ours; for contracts other than ours. */
     public Message answer(MethodDescriptor<?, ?> method, Message request, Deadline deadline) {
-        return WireForm.whole(handler(Verb.of(method)).handle(request, Principal.current(), deadline));
+        return WireForm.whole(handle(handler(Verb.of(method)), request, deadline));
+    }
+
+    private Message handle(Handler handler, Message request, Deadline deadline) {
+        Message valid = RequestValidator.validate(request, record -> StoredRecords.find(reads, record, deadline));
+        return handler.handle(valid, Principal.current(), deadline);
     }
 
     private Handler handler(Verb verb) {
@@ -145,7 +154,7 @@ public final class Services {
             if (deadline.passed() || Context.current().isCancelled()) {
                 throw tooLate();
             }
-            response = handler.handle(request, Principal.current(), deadline);
+            response = handle(handler, request, deadline);
         } catch (RuntimeException e) {
             var known = Waits.asRegistryException(e);
             if (known.getCause() != null) {

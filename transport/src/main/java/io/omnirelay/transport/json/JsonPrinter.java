@@ -15,6 +15,7 @@ import com.google.protobuf.Value;
 import com.google.protobuf.util.Durations;
 import com.google.protobuf.util.FieldMaskUtil;
 import com.google.protobuf.util.Timestamps;
+import io.omnirelay.transport.internal.ValidTimes;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Instant;
@@ -39,7 +40,8 @@ final class JsonPrinter {
     void message(MessageOrBuilder message) throws IOException {
         switch (WellKnown.of(message.getDescriptorForType())) {
             case TIMESTAMP -> json.writeString(text(as(message, Timestamp.getDefaultInstance())));
-            case DURATION -> json.writeString(Durations.toString(as(message, Duration.getDefaultInstance())));
+            case DURATION ->
+                json.writeString(Durations.toString(ValidTimes.nearest(as(message, Duration.getDefaultInstance()))));
             case FIELD_MASK ->
                 json.writeString(FieldMaskUtil.toJsonString(as(message, FieldMask.getDefaultInstance())));
             case STRUCT -> struct(as(message, Struct.getDefaultInstance()));
@@ -215,8 +217,8 @@ final class JsonPrinter {
     }
 
     /** The same text as that of {@link Timestamps#toString}, which creates a date formatter for each virtual thread. */
-    private static String text(Timestamp time) {
-        Timestamps.checkValid(time);
+    private static String text(Timestamp stored) {
+        Timestamp time = ValidTimes.nearest(stored);
         return Instant.ofEpochSecond(time.getSeconds(), time.getNanos()).toString();
     }
 }

@@ -1,0 +1,58 @@
+package io.meshkit.server.verbs;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.options.VerbKind;
+import io.meshkit.server.verbs.waiting.Deadline;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads the stored version of a record with the caller's permissions, through the RPC that is named after its type. */
+final class StoredRecords {
+    private static final Map<String, Verb> READS = Contract.verbs().stream()
+            .filter(verb -> verb.kind() == VerbKind.VERB_KIND_READ)
+            .collect(Collectors.toUnmodifiableMap(Verb::name, verb -> verb));
+
+    private static final Set<ErrorCode> ABSENT =
+            Set.of(ErrorCode.NOT_FOUND, ErrorCode.FORBIDDEN, ErrorCode.INVALID_REQUEST);
+
+    private StoredRecords() {}
+
+    /**
+     * Empty if there is no such record, or the caller may not read it.
+     *
+     * @throws RegistryException if the read fails for another reason
+     */
+    static Optional<Message> find(Reads reads, Message record, Deadline deadline) {
+        Descriptor type = record.getDescriptorForType();
+        Verb get = READS.get("Get" + type.getName());
+        if (get == null) {
+            return Optional.empty();
+        }
+        Message.Builder request = get.requestPrototype().newBuilderForType();
+        for (String name : List.of("id", "name", "namespace", "shard_id")) {
+            FieldDescriptor from = type.findFieldByName(name);
+            FieldDescriptor to = request.getDescriptorForType().findFieldByName(name);
+            if (from != null && to != null) {
+                request.setField(to, record.getField(from));
+            }
+        }
+        try {
+            return reads.answer(request.build(), get.responsePrototype(), deadline).getAllFields().values().stream()
+                    .filter(record.getClass()::isInstance)
+                    .map(Message.class::cast)
+                    .findFirst();
+        } catch (RegistryException e) {
+            if (ABSENT.contains(e.code())) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+}

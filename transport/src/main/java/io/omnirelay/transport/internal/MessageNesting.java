@@ -1,0 +1,43 @@
+package io.omnirelay.transport.internal;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import java.io.IOException;
+
+/**
+ * The limits on nesting that the node and the command line share. Protobuf parsers stop at 100 nested messages, so what is
+ * stored must leave room for the messages that enclose it later.
+ */
+public final class MessageNesting {
+    /**
+     * Up to seven messages enclose a document, as in a batch of watch events or a recovery. Each JSON object takes three, so
+     * this allows 31 levels of objects.
+     */
+    public static final int DOCUMENT_MESSAGES_MAX = 93;
+
+    /** The command, the request and the part enclose a record in the log entry that restores it. */
+    private static final int RECORD_MESSAGES_MAX = 97;
+
+    private MessageNesting() {}
+
+    public static boolean isStorable(Struct document) {
+        return isAtMost(DOCUMENT_MESSAGES_MAX, document);
+    }
+
+    public static boolean isRestorable(Message record) {
+        return isAtMost(RECORD_MESSAGES_MAX, record);
+    }
+
+    /** Parses the message again, which also measures the groups among its unknown fields. */
+    private static boolean isAtMost(int messages, Message message) {
+        CodedInputStream in = message.toByteString().newCodedInput();
+        in.setRecursionLimit(messages - 1);
+        try {
+            var unused = message.getParserForType().parseFrom(in);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+}
