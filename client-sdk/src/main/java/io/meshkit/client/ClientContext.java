@@ -2,6 +2,7 @@ package io.meshkit.client;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.internal.config.TextLimits;
 import io.omnirelay.transport.internal.TextFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -84,11 +85,13 @@ public record ClientContext(
             LoaderOptions options = new LoaderOptions();
             options.setAllowDuplicateKeys(false);
             DumperOptions unused = new DumperOptions();
+            String text = TextFiles.read(file);
+            TextLimits.checkYaml(text);
             tree = new Yaml(new SafeConstructor(options), new Representer(unused), unused, options, new TextOnly())
-                    .load(TextFiles.read(file));
+                    .load(text);
         } catch (IOException e) {
             throw invalid(file, "cannot be read: " + e.getMessage());
-        } catch (YAMLException e) {
+        } catch (YAMLException | TextLimits.ExceededException e) {
             throw invalid(file, String.valueOf(e.getMessage()));
         }
         try {

@@ -6,6 +6,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.client.internal.config.Binder;
 import io.meshkit.client.internal.config.ConfigTrees;
 import io.meshkit.client.internal.config.KeyPaths;
+import io.meshkit.client.internal.config.TextLimits;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigText;
 import java.util.Locale;
@@ -25,18 +26,12 @@ public final class ConfigValues {
         this.tree = tree;
     }
 
-    /** @throws RegistryException INVALID_REQUEST, with the line, if the document is a text with a syntax error */
+    /** @throws RegistryException as {@link #checkSyntax}, if the document is a text */
     public static ConfigValues of(ConfigDocument config) {
         try {
             return new ConfigValues(config.getName(), ConfigTrees.of(config));
         } catch (IllegalArgumentException e) {
-            String format = config.getText().getFormat().name().substring("CONFIG_FORMAT_".length());
-            throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST,
-                    config.getName() + " is not valid in the format " + format.toLowerCase(Locale.ROOT) + ": "
-                            + e.getMessage(),
-                    "Correct it, or store it with the format text, which is not checked.",
-                    e);
+            throw refusal(config.getName(), config.getText(), e);
         }
     }
 
@@ -44,10 +39,30 @@ public final class ConfigValues {
      * Checks the syntax of a text, as the registry does when it is written.
      *
      * @param name of the text in the error
-     * @throws RegistryException INVALID_REQUEST, with the line, if it has a syntax error
+     * @throws RegistryException INVALID_REQUEST, with the line, if it has a syntax error; LIMIT_EXCEEDED if it is nested too
+     *     deeply or expands too far
      */
     public static void checkSyntax(String name, ConfigText text) {
-        var unused = of(ConfigDocument.newBuilder().setName(name).setText(text).build());
+        try {
+            ConfigTrees.check(text);
+        } catch (IllegalArgumentException e) {
+            throw refusal(name, text, e);
+        }
+    }
+
+    /** It has no cause, because a node logs an error with a cause as its own failure. */
+    private static RegistryException refusal(String name, ConfigText text, IllegalArgumentException problem) {
+        String format =
+                text.getFormat().name().substring("CONFIG_FORMAT_".length()).toLowerCase(Locale.ROOT);
+        return problem instanceof TextLimits.ExceededException
+                ? RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        name + " exceeds a limit of the format " + format + ": " + problem.getMessage(),
+                        "Simplify or split it, or store it with the format text, which is not parsed.")
+                : RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        name + " is not valid in the format " + format + ": " + problem.getMessage(),
+                        "Correct it, or store it with the format text, which is not checked.");
     }
 
     /**

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -165,5 +166,64 @@ class ConfigValuesTest {
         assertThatThrownBy(() -> values("TEXT", "a: [").get("a")).hasMessageContaining("plain text");
         assertThat(values("YAML", "a: !Ref b\nc: !!com.example.Type {d: 1}").get("c.d"))
                 .hasValue("1");
+    }
+
+    static Stream<Arguments> beyondTheLimits() {
+        StringBuilder doubling = new StringBuilder("a0: &a0 [x]\n");
+        StringBuilder chain = new StringBuilder("a0: &a0 [x]\n");
+        for (int i = 1; i <= 70; i++) {
+            doubling.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+            chain.append("a%d: &a%d [*a%d]\n".formatted(i, i, i - 1));
+        }
+        String word = "x".repeat(10_000);
+        return Stream.of(
+                Arguments.of("YAML", "{".repeat(40) + "a: 1" + "}: 1".repeat(39) + "}", "keys that are mappings"),
+                Arguments.of("YAML", doubling.toString(), "250000 values"),
+                Arguments.of("YAML", chain.toString(), "64 levels"),
+                Arguments.of("YAML", "a: &a {<<: *a}", "contains itself"),
+                Arguments.of("YAML", "[".repeat(100_000), "64 levels"),
+                Arguments.of("YAML", "a: 1\na: &a " + word + "\nb: [" + "*a,".repeat(1_000) + "]", "characters"),
+                Arguments.of("YAML", "%TAG !e! " + word + "\n--- [" + "!e!a a,".repeat(1_000) + "]", "the tags"),
+                Arguments.of("YAML", "? " + word + "\n: [" + "a,".repeat(4_000) + "]", "the full keys"),
+                Arguments.of("YAML", "a: !!int " + "1".repeat(10_000), "digits"),
+                Arguments.of("YAML", "---\n".repeat(10_001), "10000 documents"),
+                Arguments.of("JSON", "[".repeat(100_000), "255 levels"),
+                Arguments.of("PROPERTIES", word + "[]=" + ",".repeat(4_000), "the full keys"),
+                Arguments.of("PROPERTIES", "#---\n".repeat(10_001), "10000 documents"));
+    }
+
+    @ParameterizedTest(name = "{0}: {2}")
+    @MethodSource("beyondTheLimits")
+    void of_textBeyondALimit_isRefused(String format, String text, String limit) {
+        assertThatThrownBy(() -> values(format, text))
+                .hasMessageStartingWith("LIMIT_EXCEEDED")
+                .hasMessageContaining(limit);
+    }
+
+    @Test
+    void of_templatesAndLargeFiles_areWithinTheLimits() {
+        assertThat(values("YAML", "image: {{ name }}").get("image")).hasValue("{\"{\\\"name\\\":null}\":null}");
+        assertThat(values("YAML", "[" + "1,".repeat(260_000) + "2]").get("[260000]"))
+                .hasValue("2");
+        assertThat(values("YAML", "[".repeat(64) + "1" + "]".repeat(64)).get("[0]".repeat(64)))
+                .hasValue("1");
+        assertThatThrownBy(() -> values("YAML", "a: &a [1]\nb: {<<: *a}"))
+                .hasMessageContaining("must refer to mappings");
+        assertThatThrownBy(() -> values("YAML", "a: &a 1\n---\nb: *a")).hasMessageContaining("undefined alias a");
+    }
+
+    record Tree(Map<String, Tree> below, Tree next, int size) {}
+
+    @Test
+    void bind_recursiveType_takesLinearTimeAndLittleStack() {
+        String nested = "{below: {a: ".repeat(30) + "{size: x}" + "}}".repeat(30);
+
+        assertThatThrownBy(() -> values("YAML", nested).bind(Tree.class))
+                .hasMessageContaining("below.a.".repeat(30) + "size: x is not a valid int");
+        assertThatThrownBy(() ->
+                        values("PROPERTIES", "next.".repeat(50_000) + "size=1").bind(Tree.class))
+                .hasMessageContaining("255 levels");
+        assertThatThrownBy(() -> values("YAML", "size: " + "1".repeat(100_000)).bind(Tree.class))
+                .hasMessageContaining("too long");
     }
 }

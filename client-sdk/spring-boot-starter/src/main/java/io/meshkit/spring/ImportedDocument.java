@@ -1,9 +1,11 @@
 package io.meshkit.spring;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.ConfigValues;
 import io.meshkit.v1.ConfigDocument;
 import io.meshkit.v1.ConfigFormat;
+import io.meshkit.v1.ConfigText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -24,6 +26,9 @@ import org.springframework.core.io.ByteArrayResource;
  * version is in use. It has no properties: they are in the document's {@link #sections}, which come just before it.
  */
 final class ImportedDocument extends MapPropertySource {
+    /** Spring Boot takes quadratic time to add property sources. */
+    private static final int SECTIONS_MAX = 1_000;
+
     private final ConfigDocument document;
     private final boolean required;
     private final boolean fromRegistry;
@@ -80,6 +85,10 @@ final class ImportedDocument extends MapPropertySource {
                 sections.add(new OriginTrackedMapPropertySource(
                         getName() + "#" + sections.size(), ((MapPropertySource) parsed).getSource(), true));
             }
+            if (sections.size() > SECTIONS_MAX) {
+                throw new IllegalArgumentException("it has more than " + SECTIONS_MAX + " documents. Split it.");
+            }
+            PlaceholderLimits.check(sections);
         } catch (IOException | RuntimeException e) {
             throw new IllegalArgumentException(
                     "Config document " + document.getName() + " cannot be read: "
@@ -93,14 +102,29 @@ final class ImportedDocument extends MapPropertySource {
         ConfigFormat format = document.getText().getFormat();
         String text = document.getText().getContent().replaceFirst("^\uFEFF", "");
         if (format == ConfigFormat.CONFIG_FORMAT_PROPERTIES) {
+            requireWithinLimits(format, text);
             return load(new PropertiesPropertySourceLoader(), escaped(text));
         }
         // Compact JSON is YAML.
-        return load(
-                new YamlPropertySourceLoader(),
-                format == ConfigFormat.CONFIG_FORMAT_YAML
-                        ? text
-                        : ConfigValues.of(document).get("").orElse(""));
+        String yaml = format == ConfigFormat.CONFIG_FORMAT_YAML
+                ? text
+                : ConfigValues.of(document).get("").orElse("");
+        requireWithinLimits(ConfigFormat.CONFIG_FORMAT_YAML, yaml);
+        return load(new YamlPropertySourceLoader(), yaml);
+    }
+
+    /** Spring Boot's loaders have no limits on expansion, and earlier releases stored documents that exceed ours. */
+    private void requireWithinLimits(ConfigFormat format, String text) {
+        try {
+            ConfigValues.checkSyntax(
+                    document.getName(),
+                    ConfigText.newBuilder().setFormat(format).setContent(text).build());
+        } catch (RegistryException e) {
+            // Spring Boot reports syntax errors itself, as it does for a file.
+            if (e.code() == ErrorCode.LIMIT_EXCEEDED) {
+                throw e;
+            }
+        }
     }
 
     private List<PropertySource<?>> load(PropertySourceLoader loader, String text) throws IOException {

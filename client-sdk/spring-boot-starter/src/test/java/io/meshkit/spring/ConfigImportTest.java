@@ -157,4 +157,28 @@ class ConfigImportTest {
             }
         }
     }
+
+    @Test
+    void documentThatExpandsWithoutBound_failsTheStart() {
+        StringBuilder aliases = new StringBuilder("a0: &a0 [x]\n");
+        StringBuilder placeholders = new StringBuilder("a0: x\norders.name: ${a40}\n");
+        for (int i = 1; i <= 40; i++) {
+            aliases.append("a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1));
+            placeholders.append("a%d: ${a%d}${a%d}\n".formatted(i, i - 1, i - 1));
+        }
+        String list = "k".repeat(100_000) + "[]=" + ",".repeat(100_000);
+
+        Map.of(
+                        yaml(aliases.toString()), "the aliases expand",
+                        yaml(placeholders.toString()), "the placeholders expand",
+                        yaml("a: " + "${b:".repeat(5_000) + "}".repeat(5_000)), "the placeholders are nested",
+                        yaml("a: 1\n---\n".repeat(2_000)), "more than 1000 documents",
+                        text("orders", ConfigFormat.CONFIG_FORMAT_PROPERTIES, list), "the full keys")
+                .forEach((document, problem) -> assertThatThrownBy(new ImportedDocument(document, true, true)::sections)
+                        .hasMessageContaining("Config document orders cannot be read")
+                        .hasMessageContaining(problem));
+
+        node.documents.put("orders", yaml("a: x\nb: ${a}${a}\nloop: ${loop}\norders.name: ${b}-${c:${a}}"));
+        assertThat(settings(IMPORT)).isEqualTo("xx-x 0");
+    }
 }

@@ -19,12 +19,18 @@ final class EnvironmentFile {
     private static final Pattern IN_UNQUOTED = Pattern.compile(REFERENCE);
     private static final Pattern IN_DOUBLE_QUOTES = Pattern.compile("\\\\[nrt\\\\\"$]|" + REFERENCE);
 
+    /** What references may add to the file. Each line could otherwise double the value of the line before it. */
+    private static final int ADDED_CHARS_MAX = 4 << 20;
+
     private final Map<String, String> environment;
     private final List<String> problems;
     private final List<String> warnings;
     private final Map<String, Raw> variables = new LinkedHashMap<>();
     private final String text;
     private int position;
+    private int countedUpTo;
+    private long line = 1;
+    private long addedChars;
     private String where = "";
 
     private EnvironmentFile(
@@ -50,7 +56,10 @@ final class EnvironmentFile {
     }
 
     private long line() {
-        return 1 + text.chars().limit(position).filter(c -> c == '\n').count();
+        for (; countedUpTo < position; countedUpTo++) {
+            line += text.charAt(countedUpTo) == '\n' ? 1 : 0;
+        }
+        return line;
     }
 
     /** Consumes the pattern if the text continues with it. */
@@ -122,6 +131,15 @@ final class EnvironmentFile {
         };
     }
 
+    private boolean mayAdd(String value) {
+        if (addedChars <= ADDED_CHARS_MAX && addedChars + value.length() > ADDED_CHARS_MAX) {
+            problems.add(where + ": the references expand to more than " + ADDED_CHARS_MAX
+                    + " characters; write $$ for a dollar sign");
+        }
+        addedChars += value.length();
+        return addedChars <= ADDED_CHARS_MAX;
+    }
+
     private String substitute(Matcher reference) {
         if (reference.group("dollar") != null) {
             return "$";
@@ -129,6 +147,9 @@ final class EnvironmentFile {
         String name = reference.group("bare") == null ? reference.group("name") : reference.group("bare");
         Raw earlier = variables.get(name);
         String value = environment.getOrDefault(name, earlier == null ? null : earlier.text());
+        if (value != null && !mayAdd(value)) {
+            return "";
+        }
         String operator = reference.group("operator");
         if (operator == null) {
             if (value == null) {

@@ -4,6 +4,7 @@ import java.io.StringReader;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
@@ -51,6 +52,11 @@ public final class YamlSource {
     }
 
     private static @Nullable Node compose(String name, String document, List<String> problems) {
+        Optional<String> exceeded = YamlLimits.exceeded(name, document);
+        if (exceeded.isPresent()) {
+            problems.add(exceeded.get());
+            return null;
+        }
         try {
             return new Yaml(new SafeConstructor(new LoaderOptions())).compose(new StringReader(document));
         } catch (MarkedYAMLException e) {

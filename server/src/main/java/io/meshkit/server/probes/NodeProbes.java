@@ -16,6 +16,7 @@ import io.meshkit.probes.ProbeParams;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.config.ConfigException;
 import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.config.YamlLimits;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.LeaderProposals;
@@ -28,11 +29,10 @@ import io.meshkit.v1.ProbeFile;
 import io.meshkit.v1.ProbeSpec;
 import io.meshkit.v1.RegionRow;
 import io.meshkit.v1.WriteCanaryRequest;
+import io.omnirelay.transport.internal.TextFiles;
 import io.omnirelay.transport.json.ProtoJson;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.LinkedHashMap;
@@ -106,11 +106,12 @@ public record NodeProbes(
         strict.setAllowDuplicateKeys(false);
         DumperOptions unused = new DumperOptions();
         ProbeFile.Builder read = ProbeFile.newBuilder();
-        try (InputStream in = Files.newInputStream(file)) {
-            Object tree =
-                    new Yaml(new SafeConstructor(strict), new Representer(unused), unused, strict, texts).load(in);
-            ProtoJson.parse(new Gson().toJson(tree).getBytes(StandardCharsets.UTF_8), read);
-        }
+        String text = TextFiles.read(file);
+        YamlLimits.exceeded("the file", text).ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
+        Object tree = new Yaml(new SafeConstructor(strict), new Representer(unused), unused, strict, texts).load(text);
+        ProtoJson.parse(new Gson().toJson(tree).getBytes(StandardCharsets.UTF_8), read);
         if (read.hasNotify()) {
             throw new IllegalArgumentException(
                     "a node does not send notifications; use an agent for that, or alert on the node's metrics");

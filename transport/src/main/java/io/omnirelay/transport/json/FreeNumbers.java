@@ -10,6 +10,9 @@ public final class FreeNumbers {
     /** As many digits say exactly which double is meant. */
     private static final int DIGITS_MAX = 17;
 
+    /** The longest exact form of a double has about 1,100 digits. Parsing a longer text takes quadratic time. */
+    private static final int CHARS_MAX = 1_200;
+
     private FreeNumbers() {}
 
     /**
@@ -17,6 +20,9 @@ public final class FreeNumbers {
      * @throws IllegalArgumentException if the number cannot be kept, saying what it must be
      */
     public static double parse(String text) {
+        if (text.length() > CHARS_MAX) {
+            throw new IllegalArgumentException("has too many digits for a number: give it as text, in quotes");
+        }
         double number = Double.parseDouble(text);
         if (Double.isInfinite(number)) {
             throw new IllegalArgumentException("must be within the range of a double");

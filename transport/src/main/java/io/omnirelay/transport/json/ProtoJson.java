@@ -28,7 +28,7 @@ import java.util.List;
  * <p>Printed are all fields that have no presence, so that an answer always has the same members: scalars,
  * enums, lists and maps also when empty. Fields with presence (messages, {@code optional}, {@code oneof}) are
  * printed when set. The order is that of the field numbers; map keys are sorted: the same message is always
- * the same bytes.
+ * the same bytes. A timestamp or duration outside its valid range is printed as the nearest valid one.
  *
  * <p>Parsing is strict: unknown fields, a field given twice, two fields of one oneof, trailing text, invalid
  * UTF-8, unpaired surrogates and more than {@value #DEPTH_MAX} levels are refused, with line, column and path.
@@ -43,6 +43,8 @@ public final class ProtoJson {
 
     static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            // Otherwise the factory keeps thousands of the member names that clients have sent, of any length.
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(DEPTH_MAX)
                     .maxNumberLength(NUMBER_CHARS_MAX)

@@ -45,11 +45,31 @@ public final class Binder implements TypeAdapterFactory {
 
     /** @throws IllegalArgumentException if a value does not fit its field, or a constructor refuses it */
     public static <T> T bind(JsonElement tree, Class<T> type) {
+        requireShallow(tree, 0);
         T value = GSON.fromJson(tree, type);
         if (value == null) {
             throw new IllegalArgumentException("the value is null");
         }
         return value;
+    }
+
+    /** Each part of a key such as {@code a.b[0]} is a level too, which a recursive type would follow on the stack. */
+    private static void requireShallow(JsonElement tree, long depth) {
+        if (depth > TextLimits.JSON_DEPTH_MAX) {
+            throw new IllegalArgumentException("its keys are more than " + TextLimits.JSON_DEPTH_MAX + " levels deep");
+        }
+        if (tree instanceof JsonArray items) {
+            items.forEach(item -> requireShallow(item, depth + 1));
+        } else if (tree instanceof JsonObject object) {
+            for (Map.Entry<String, JsonElement> member : object.entrySet()) {
+                long parts = member.getKey()
+                                .chars()
+                                .filter(c -> c == '.' || c == '[')
+                                .count()
+                        + 1;
+                requireShallow(member.getValue(), depth + parts);
+            }
+        }
     }
 
     @Override
@@ -81,7 +101,7 @@ public final class Binder implements TypeAdapterFactory {
                             ? (T) scalar
                             : Binder.read(standard, type, shaped(type, tree));
                 } catch (RuntimeException e) {
-                    throw new Misfit(path, e);
+                    throw new Misfit(path, tree, e);
                 }
             }
         };
@@ -92,16 +112,14 @@ public final class Binder implements TypeAdapterFactory {
             return standard.fromJsonTree(tree);
         } catch (Misfit misfit) {
             if (Map.class.isAssignableFrom(type.getRawType()) && tree instanceof JsonObject map) {
-                // Gson's paths leave out the keys of maps, so the entry has to be found by trying each alone.
-                map.asMap().forEach((key, value) -> {
-                    JsonObject entry = new JsonObject();
-                    entry.add(key, value);
-                    try {
-                        var unused = standard.fromJsonTree(entry);
-                    } catch (Misfit inner) {
-                        throw new Misfit(key, inner);
+                // Gson's paths leave out the keys of maps. Reading each entry again would double the time at each
+                // level.
+                for (Map.Entry<String, JsonElement> entry : map.entrySet()) {
+                    if (entry.getValue().equals(misfit.value)
+                            || new JsonPrimitive(entry.getKey()).equals(misfit.value)) {
+                        throw new Misfit(entry.getKey(), tree, misfit);
                     }
-                });
+                }
             }
             throw misfit;
         }
@@ -114,8 +132,12 @@ public final class Binder implements TypeAdapterFactory {
         private final String path;
         private final String problem;
 
-        Misfit(String parent, RuntimeException cause) {
+        /** The value at the start of the path. */
+        private final transient JsonElement value;
+
+        Misfit(String parent, JsonElement value, RuntimeException cause) {
             super(cause instanceof Misfit ? cause.getCause() : cause);
+            this.value = value;
             if (cause instanceof Misfit inner) {
                 boolean needsDot = !parent.isEmpty() && !inner.path.isEmpty() && !inner.path.startsWith("[");
                 this.path = parent + (needsDot ? "." : "") + inner.path;
@@ -137,6 +159,10 @@ public final class Binder implements TypeAdapterFactory {
     /** The value of the text; null for the types that Gson converts correctly. */
     private static @Nullable Object scalar(Class<?> type, String raw) {
         String text = raw.strip();
+        if (text.length() > TextLimits.NUMBER_CHARS_MAX
+                && (type.isPrimitive() || Number.class.isAssignableFrom(type))) {
+            throw new IllegalArgumentException(TextLimits.shown(text) + " is too long for " + type.getSimpleName());
+        }
         try {
             if (type == int.class || type == Integer.class) {
                 return new BigDecimal(text).intValueExact();

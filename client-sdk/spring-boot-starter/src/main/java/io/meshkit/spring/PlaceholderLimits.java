@@ -1,0 +1,94 @@
+package io.meshkit.spring;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+
+/**
+ * Estimates what the placeholders of a document expand to, since Spring resolves them without a limit. It follows only the
+ * references to keys of the same document. Not thread-safe.
+ */
+final class PlaceholderLimits {
+    private static final int DEPTH_MAX = 64;
+    private static final long CHARS_MAX = 16 << 20;
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{([^${}:]*+)");
+
+    /** The texts of each key, because any section may be the one that applies. */
+    private final Map<String, List<String>> texts = new HashMap<>();
+
+    private final Map<String, Expansion> expansions = new HashMap<>();
+
+    private record Expansion(long chars, int depth) {}
+
+    private PlaceholderLimits() {}
+
+    /** @throws IllegalArgumentException if the placeholders are nested too deeply, or expand too far */
+    static void check(List<PropertySource<?>> sections) {
+        PlaceholderLimits limits = new PlaceholderLimits();
+        for (PropertySource<?> section : sections) {
+            ((MapPropertySource) section)
+                    .getSource()
+                    .forEach((key, value) -> limits.texts
+                            .computeIfAbsent(key, any -> new ArrayList<>(1))
+                            .add(String.valueOf(value)));
+        }
+        long chars = 0;
+        for (String key : limits.texts.keySet()) {
+            chars += limits.expansion(key, 0).chars();
+            require(chars <= CHARS_MAX, key, "expand to more than " + CHARS_MAX + " characters");
+        }
+    }
+
+    private Expansion expansion(String key, int depth) {
+        Expansion known = expansions.get(key);
+        if (known != null || !texts.containsKey(key)) {
+            return known == null ? new Expansion(0, 0) : known;
+        }
+        require(depth <= DEPTH_MAX, key, "are nested more than " + DEPTH_MAX + " levels deep");
+        // Spring reports a circular reference itself, and only if it is used.
+        expansions.put(key, new Expansion(0, 0));
+        long charsMax = 0;
+        int below = 0;
+        for (String text : texts.get(key)) {
+            long chars = text.length();
+            below = Math.max(below, nesting(text));
+            for (Matcher reference = REFERENCE.matcher(text); reference.find(); ) {
+                Expansion referred = expansion(reference.group(1), depth + 1);
+                chars += referred.chars();
+                below = Math.max(below, referred.depth() + 1);
+            }
+            charsMax = Math.max(charsMax, chars);
+        }
+        require(below <= DEPTH_MAX, key, "are nested more than " + DEPTH_MAX + " levels deep");
+        require(charsMax <= CHARS_MAX, key, "expand to more than " + CHARS_MAX + " characters");
+        Expansion expansion = new Expansion(charsMax, below);
+        expansions.put(key, expansion);
+        return expansion;
+    }
+
+    /** How deeply placeholders are nested within one text, as in a default that is itself a placeholder. */
+    private static int nesting(String text) {
+        int open = 0;
+        int deepest = 0;
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) == '{' && (open > 0 || (i > 0 && text.charAt(i - 1) == '$'))) {
+                deepest = Math.max(deepest, ++open);
+            } else if (text.charAt(i) == '}' && open > 0) {
+                open--;
+            }
+        }
+        return deepest;
+    }
+
+    private static void require(boolean holds, String key, String problem) {
+        if (!holds) {
+            throw new IllegalArgumentException("the placeholders " + problem + " at the key "
+                    + key.substring(0, Math.min(key.length(), 128)) + ". Write some of the values out.");
+        }
+    }
+}

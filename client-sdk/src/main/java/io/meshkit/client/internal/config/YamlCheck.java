@@ -1,0 +1,231 @@
+package io.meshkit.client.internal.config;
+
+import io.meshkit.client.internal.config.TextLimits.ExceededException;
+import java.io.StringReader;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.error.Mark;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.CollectionStartEvent;
+import org.yaml.snakeyaml.events.Event;
+import org.yaml.snakeyaml.events.NodeEvent;
+import org.yaml.snakeyaml.events.ScalarEvent;
+import org.yaml.snakeyaml.nodes.Tag;
+import org.yaml.snakeyaml.parser.Parser;
+import org.yaml.snakeyaml.parser.ParserImpl;
+import org.yaml.snakeyaml.reader.StreamReader;
+
+/**
+ * Checks the syntax of a YAML text and the {@link TextLimits}, from the parser's events.
+ *
+ * <p>It computes how large each node would be with its aliases expanded, without expanding them. It keeps only the anchors
+ * and the keys of the open mappings, so a node can check many large documents at once. Not thread-safe.
+ */
+final class YamlCheck {
+    /** The characters around a value in JSON, or of an index in a path. */
+    private static final int SYNTAX_CHARS = 4;
+
+    private final Parser parser;
+    private final Map<String, Shape> anchors = new HashMap<>();
+    private long addedValues;
+    private long addedChars;
+
+    /** Reported last, because a reader that allows repeated keys must still learn of an exceeded limit. */
+    private @Nullable String firstMistake;
+
+    /** What is known of a node, with its aliases expanded. */
+    private static final class Shape {
+        boolean isComplete;
+        boolean isMapping;
+        boolean isMergeKey;
+        /** Whether it is a mapping or a list of mappings, and so can be merged. */
+        boolean isMergeable;
+        /** Null for a collection. */
+        @Nullable
+        String text;
+
+        int height;
+        long values = 1;
+        long chars;
+        /** The total length of the paths from this node to each of its values. */
+        long pathChars;
+
+        void add(Shape child, long keyChars) {
+            height = Math.max(height, child.height + 1);
+            values += child.values;
+            chars += keyChars + child.chars;
+            pathChars += child.pathChars + child.values * (keyChars + 1);
+        }
+    }
+
+    private YamlCheck(String text) {
+        parser = new ParserImpl(new StreamReader(new StringReader(text)), new LoaderOptions());
+    }
+
+    /**
+     * @throws ExceededException if the text exceeds a limit
+     * @throws IllegalArgumentException if it is malformed
+     */
+    static void run(String text) {
+        try {
+            new YamlCheck(text).documents();
+        } catch (MarkedYAMLException e) {
+            throw new IllegalArgumentException(
+                    at(e.getProblemMark()) + TextLimits.shown(String.valueOf(e.getProblem())), e);
+        } catch (YAMLException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+    }
+
+    private void documents() {
+        parser.getEvent();
+        long pathChars = 0;
+        for (int count = 1; !parser.checkEvent(Event.ID.StreamEnd); count++) {
+            Mark start = parser.getEvent().getStartMark();
+            if (count > TextLimits.DOCUMENTS_MAX) {
+                throw exceeded(start, "the text has more than " + TextLimits.DOCUMENTS_MAX + " documents");
+            }
+            anchors.clear();
+            pathChars += node(0).pathChars;
+            if (pathChars > TextLimits.PATH_CHARS_MAX) {
+                throw exceeded(
+                        start,
+                        "the full keys of all values have more than " + TextLimits.PATH_CHARS_MAX + " characters");
+            }
+            parser.getEvent();
+        }
+        if (firstMistake != null) {
+            throw new IllegalArgumentException(firstMistake);
+        }
+    }
+
+    private Shape node(int depth) {
+        NodeEvent event = (NodeEvent) parser.getEvent();
+        if (depth > TextLimits.YAML_DEPTH_MAX) {
+            throw exceeded(event.getStartMark(), "it is more than " + TextLimits.YAML_DEPTH_MAX + " levels deep");
+        }
+        if (event instanceof AliasEvent) {
+            return alias(event, depth);
+        }
+        Shape shape = new Shape();
+        if (event.getAnchor() != null) {
+            anchors.put(event.getAnchor(), shape);
+        }
+        if (event instanceof ScalarEvent scalar) {
+            scalar(scalar, shape);
+        } else {
+            tag(((CollectionStartEvent) event).getTag(), event, shape);
+            if (event.is(Event.ID.MappingStart)) {
+                mapping(shape, depth);
+            } else {
+                sequence(shape, depth);
+            }
+            parser.getEvent();
+        }
+        shape.isComplete = true;
+        return shape;
+    }
+
+    private Shape alias(NodeEvent alias, int depth) {
+        Mark place = alias.getStartMark();
+        Shape shape = anchors.get(alias.getAnchor());
+        if (shape == null) {
+            throw new IllegalArgumentException(
+                    at(place) + "found undefined alias " + TextLimits.shown(alias.getAnchor()));
+        }
+        if (!shape.isComplete) {
+            throw exceeded(place, "the aliases expand without end, because a value contains itself");
+        }
+        if (depth + shape.height > TextLimits.YAML_DEPTH_MAX) {
+            throw exceeded(place, "the aliases expand to more than " + TextLimits.YAML_DEPTH_MAX + " levels");
+        }
+        addedValues += shape.values;
+        if (addedValues > TextLimits.ADDED_VALUES_MAX) {
+            throw exceeded(place, "the aliases expand to more than " + TextLimits.ADDED_VALUES_MAX + " values");
+        }
+        addChars(shape.chars, place, "the aliases");
+        return shape;
+    }
+
+    private void scalar(ScalarEvent scalar, Shape shape) {
+        String text = scalar.getValue();
+        String tag = scalar.getTag();
+        shape.text = text;
+        shape.chars = text.length();
+        shape.isMergeKey = text.equals("<<") && scalar.getImplicit().canOmitTagInPlainScalar();
+        tag(tag, scalar, shape);
+        if (text.length() > TextLimits.NUMBER_CHARS_MAX
+                && (Tag.INT.getValue().equals(tag) || Tag.FLOAT.getValue().equals(tag))) {
+            throw exceeded(scalar.getStartMark(), "a number has more than " + TextLimits.NUMBER_CHARS_MAX + " digits");
+        }
+    }
+
+    /** A {@code %TAG} directive lets a few characters stand for a tag of any length. */
+    private void tag(@Nullable String tag, Event event, Shape shape) {
+        if (tag != null && !tag.equals("!")) {
+            addChars(tag.length(), event.getStartMark(), "the tags");
+            shape.isMergeKey = new Tag(tag).equals(Tag.MERGE);
+        }
+    }
+
+    private void sequence(Shape list, int depth) {
+        list.isMergeable = true;
+        while (!parser.checkEvent(Event.ID.SequenceEnd)) {
+            Shape item = node(depth + 1);
+            list.isMergeable &= item.isMapping;
+            list.add(item, SYNTAX_CHARS);
+        }
+    }
+
+    private void mapping(Shape mapping, int depth) {
+        mapping.isMapping = true;
+        mapping.isMergeable = true;
+        Set<String> names = new HashSet<>();
+        while (!parser.checkEvent(Event.ID.MappingEnd)) {
+            Mark place = parser.peekEvent().getStartMark();
+            Shape key = node(depth + 1);
+            long keyChars = key.chars;
+            if (key.text == null) {
+                // Such a key, as in {{ name }}, becomes JSON text, which doubles the escapes of the keys within it.
+                keyChars = 2 * (key.chars + SYNTAX_CHARS * key.values);
+                addChars(keyChars, place, "the keys that are mappings or lists");
+                mapping.height = Math.max(mapping.height, key.height + 1);
+                mapping.values += key.values;
+            } else if (!key.isMergeKey && !names.add(key.text)) {
+                mistake(place, "the key " + TextLimits.shown(key.text) + " is given twice");
+            }
+            Shape value = node(depth + 1);
+            if (key.isMergeKey && !value.isMergeable) {
+                mistake(place, "<< must refer to mappings");
+            }
+            mapping.add(value, keyChars);
+        }
+    }
+
+    private void addChars(long chars, Mark place, String cause) {
+        addedChars += chars;
+        if (addedChars > TextLimits.ADDED_CHARS_MAX) {
+            throw exceeded(place, cause + " expand to more than " + TextLimits.ADDED_CHARS_MAX + " characters");
+        }
+    }
+
+    private void mistake(Mark place, String problem) {
+        if (firstMistake == null) {
+            firstMistake = at(place) + problem;
+        }
+    }
+
+    private static ExceededException exceeded(Mark place, String problem) {
+        return new ExceededException(at(place) + problem);
+    }
+
+    private static String at(Mark mark) {
+        return "line " + (mark.getLine() + 1) + ", column " + (mark.getColumn() + 1) + ": ";
+    }
+}
