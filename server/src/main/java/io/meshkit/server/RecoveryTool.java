@@ -1,6 +1,7 @@
 package io.meshkit.server;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
@@ -32,7 +33,9 @@ import io.meshkit.v1.RecoverResponse;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
 import io.meshkit.v1.StateRow;
+import io.omnirelay.transport.DeepMessages;
 import java.io.BufferedInputStream;
+import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -156,9 +159,14 @@ public final class RecoveryTool {
 
     private void load(Path parts) throws IOException {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(parts))) {
-            for (RecoverLoad part = RecoverLoad.parseDelimitedFrom(in);
-                    part != null;
-                    part = RecoverLoad.parseDelimitedFrom(in)) {
+            for (int first = in.read(); first >= 0; first = in.read()) {
+                int length = CodedInputStream.readRawVarint32(first, in);
+                byte[] bytes = in.readNBytes(length);
+                if (bytes.length < length) {
+                    throw new EOFException(parts + " ends too early");
+                }
+                // The history may hold records that earlier releases nested beyond protobuf's usual limit.
+                RecoverLoad.Builder part = DeepMessages.merge(ByteString.copyFrom(bytes), RecoverLoad.newBuilder());
                 apply(RecoverRequest.newBuilder().setLoad(part));
             }
         }

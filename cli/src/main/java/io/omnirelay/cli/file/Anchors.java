@@ -9,50 +9,113 @@ import java.util.Set;
 import org.yaml.snakeyaml.nodes.MappingNode;
 import org.yaml.snakeyaml.nodes.Node;
 import org.yaml.snakeyaml.nodes.NodeTuple;
+import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** Replaces YAML references by copies of what their anchors name, merge keys included. */
+/** Replaces YAML references by copies of what their anchors name, merge keys included. One for each file; not thread-safe. */
 final class Anchors {
     /** A short file can ask for more copies than fit into any memory. No real record is this large. */
     private static final long NODES_MAX = 1_000_000;
 
-    private final Faults faults;
-    private final Map<Node, Long> sizes = new IdentityHashMap<>();
-    private final Map<Node, Boolean> open = new IdentityHashMap<>();
+    /** Characters that aliases may add to one tree. */
+    private static final long ADDED_CHARS_MAX = 16 << 20;
 
-    Anchors(Faults faults) {
-        this.faults = faults;
+    /** How much larger than its text a whole file may become, so that its many items cannot each reach the limits. */
+    private static final long NODES_PER_CHAR_MAX = 10;
+
+    private static final long CHARS_PER_CHAR_MAX = 1_000;
+
+    /** Merge keys add levels to the text that the result does not have. */
+    private static final int RECURSION_MAX = 4 * YamlText.DEPTH_MAX;
+
+    private final Faults faults;
+    private final YamlInput input;
+    private Map<Node, Size> sizes = new IdentityHashMap<>();
+    private final Map<Node, Boolean> open = new IdentityHashMap<>();
+    private long fileNodes;
+    private long fileChars;
+
+    /** Of a node with every reference expanded. */
+    private record Size(long nodes, long chars, int height) {}
+
+    Anchors(String file, YamlInput input) {
+        this.faults = new Faults(file);
+        this.input = input;
     }
 
-    /** @return the number of nodes with every reference expanded */
-    long resolve(Node node) {
-        Long known = sizes.get(node);
+    /**
+     * @param tree the whole file, or one of its items
+     * @throws io.meshkit.api.RegistryException INVALID_REQUEST if it expands too far, or has an invalid merge key
+     */
+    void resolve(Node tree) {
+        // Clearing the map would take as long for every item as for the largest one.
+        sizes = new IdentityHashMap<>();
+        Size size = expand(tree);
+        fileNodes += size.nodes();
+        fileChars += size.chars();
+        if (fileNodes > 2 * NODES_MAX + NODES_PER_CHAR_MAX * input.count()
+                || fileChars > ADDED_CHARS_MAX + CHARS_PER_CHAR_MAX * input.count()) {
+            refuse(tree, "the aliases up to here expand to too many values for a file of this size");
+        }
+        faults.throwIfAny();
+    }
+
+    private Size expand(Node node) {
+        Size known = sizes.get(node);
         if (known != null) {
             return known;
         }
         if (open.put(node, true) != null) {
-            faults.add(node, "", "refers to itself");
-            faults.throwIfAny();
+            refuse(node, "refers to itself");
         }
-        long size = 1;
-        if (node instanceof SequenceNode sequence) {
-            for (Node item : sequence.getValue()) {
-                size += resolve(item);
-            }
-        } else if (node instanceof MappingNode mapping) {
-            for (NodeTuple entry : mapping.getValue()) {
-                size += resolve(entry.getKeyNode()) + resolve(entry.getValueNode());
-            }
+        if (open.size() > RECURSION_MAX) {
+            refuse(node, "is reached through more than " + RECURSION_MAX + " levels of aliases");
+        }
+        long nodes = 1;
+        long chars = node instanceof ScalarNode scalar ? scalar.getValue().length() : 0;
+        for (Node child : children(node)) {
+            Size size = expand(child);
+            nodes += size.nodes();
+            chars += size.chars();
+        }
+        if (nodes > NODES_MAX) {
+            refuse(node, "has more than " + NODES_MAX + " values after expanding its aliases");
+        }
+        if (chars > ADDED_CHARS_MAX + input.count()) {
+            refuse(node, "has more than " + ADDED_CHARS_MAX + " characters after expanding its aliases");
+        }
+        if (node instanceof MappingNode mapping) {
             merge(mapping);
         }
-        if (size > NODES_MAX) {
-            faults.add(node, "", "has more than " + NODES_MAX + " values after expanding its aliases");
-            faults.throwIfAny();
+        int height = 0;
+        for (Node child : children(node)) {
+            height = Math.max(height, expand(child).height() + 1);
+        }
+        if (height > 2 * YamlText.DEPTH_MAX) {
+            refuse(node, "is more than " + 2 * YamlText.DEPTH_MAX + " levels deep after expanding its aliases");
         }
         open.remove(node);
+        Size size = new Size(nodes, chars, height);
         sizes.put(node, size);
         return size;
+    }
+
+    private static List<Node> children(Node node) {
+        if (!(node instanceof MappingNode mapping)) {
+            return node instanceof SequenceNode sequence ? sequence.getValue() : List.of();
+        }
+        List<Node> children = new ArrayList<>();
+        for (NodeTuple entry : mapping.getValue()) {
+            children.add(entry.getKeyNode());
+            children.add(entry.getValueNode());
+        }
+        return children;
+    }
+
+    private void refuse(Node node, String problem) {
+        faults.add(node, "", problem);
+        faults.throwIfAny();
     }
 
     /** A mapping's own keys win over merged ones, and of merged mappings the first wins. */

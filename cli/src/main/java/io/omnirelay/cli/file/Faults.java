@@ -13,9 +13,15 @@ import org.yaml.snakeyaml.nodes.Node;
 /** Collects all faults of one file, each with line and column. Not thread-safe. */
 public final class Faults {
     private static final int SHOWN_MAX = 20;
+    private static final int PATH_CHARS_MAX = 256;
+    private static final Comparator<Fault> BY_PLACE =
+            Comparator.comparingInt(Fault::line).thenComparingInt(Fault::column);
 
     private final String file;
+    /** Only those that will be shown, because aliases can repeat a fault a million times. */
     private final List<Fault> found = new ArrayList<>();
+
+    private long count;
 
     /** One fault; sorted by position in the file. */
     private record Fault(int line, int column, String text) {}
@@ -36,6 +42,17 @@ public final class Faults {
         int column = at.getColumn() + 1;
         String where = "line " + line + ", column " + column + ": ";
         found.add(new Fault(line, column, where + (path.isEmpty() ? "" : path + ": ") + problem));
+        count++;
+        if (found.size() > SHOWN_MAX) {
+            found.sort(BY_PLACE);
+            found.removeLast();
+        }
+    }
+
+    /** The path of a member. A long one loses its beginning, because each of many values would repeat a long key. */
+    static String member(String path, String name) {
+        String whole = path.isEmpty() ? name : path + "." + name;
+        return whole.length() <= PATH_CHARS_MAX ? whole : "…" + whole.substring(whole.length() - PATH_CHARS_MAX);
     }
 
     void unknownField(Node at, String path, String name, Collection<String> known) {
@@ -59,19 +76,15 @@ public final class Faults {
     }
 
     RegistryException asException() {
-        List<String> texts = found.stream()
-                .sorted(Comparator.comparingInt(Fault::line).thenComparingInt(Fault::column))
-                .map(Fault::text)
-                .toList();
+        List<String> texts = found.stream().sorted(BY_PLACE).map(Fault::text).toList();
         String message = file + ": ";
         if (texts.size() == 1) {
             message += texts.get(0);
         } else {
-            message += texts.size() + " errors:\n  "
-                    + String.join("\n  ", texts.subList(0, Math.min(SHOWN_MAX, texts.size())));
+            message += count + " errors:\n  " + String.join("\n  ", texts);
         }
-        if (texts.size() > SHOWN_MAX) {
-            message += "\n  … and " + (texts.size() - SHOWN_MAX) + " more";
+        if (count > SHOWN_MAX) {
+            message += "\n  … and " + (count - SHOWN_MAX) + " more";
         }
         return RegistryException.of(ErrorCode.INVALID_REQUEST, message, "Nothing was sent. Correct the file.");
     }

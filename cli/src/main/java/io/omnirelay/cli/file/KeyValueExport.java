@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** The keys that {@code consul kv export} or {@code etcdctl get --prefix -w json} has written, as config documents. */
 public final class KeyValueExport {
     private static final int NAME_MAX = 128;
+    /** The registry's limit for a structured document. */
+    private static final int DEPTH_MAX = 31;
+
     private static final int PROBLEMS_SHOWN_MAX = 20;
 
     private final String file;
@@ -156,7 +159,15 @@ public final class KeyValueExport {
 
     /** One structured document in which each folder is an object, and each value a string. */
     public ConfigDocument document(String name, boolean skipInvalid) {
-        Struct tree = tree(values, "");
+        Map<String, String> shallow = new TreeMap<>();
+        values.forEach((key, value) -> {
+            if (key.chars().filter(c -> c == '/').count() < DEPTH_MAX) {
+                shallow.put(key, value);
+            } else {
+                problems.add(prefix + key + " is more than " + DEPTH_MAX + " levels deep");
+            }
+        });
+        Struct tree = tree(shallow, "");
         report(skipInvalid);
         return ConfigDocument.newBuilder().setName(name).setDocument(tree).build();
     }

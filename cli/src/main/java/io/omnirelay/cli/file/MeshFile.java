@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -62,11 +63,12 @@ public final class MeshFile implements Records {
      * Reads and checks the whole file.
      *
      * @param wanted the kinds of records to take from it
+     * @param notes  is notified of documents that are imported in another format
      * @throws RegistryException INVALID_REQUEST naming every fault with its line
      */
-    static MeshFile open(TextFile text, Set<RecordKind> wanted) {
+    static MeshFile open(TextFile text, Set<RecordKind> wanted, Consumer<String> notes) {
         MeshFile file = new MeshFile(text, wanted);
-        file.check();
+        file.check(notes);
         return file;
     }
 
@@ -106,7 +108,7 @@ public final class MeshFile implements Records {
     }
 
     private static void handOut(RecordKind kind, Message record, BiPredicate<RecordKind, Message> sink) {
-        if (!sink.test(kind, record)) {
+        if (!sink.test(kind, StorableConfig.of(record, note -> {}))) {
             throw new EnoughException();
         }
     }
@@ -139,7 +141,7 @@ public final class MeshFile implements Records {
         return readings;
     }
 
-    private void check() {
+    private void check(Consumer<String> notes) {
         if (text.isCutOff(FIRST_LINE, LAST_LINE)) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
@@ -161,6 +163,8 @@ public final class MeshFile implements Records {
             }
             if (kind == RecordKind.CLUSTER) {
                 clusters.add(record);
+            } else if (wanted.contains(kind)) {
+                var unused = StorableConfig.of(record, notes);
             }
         });
         order(faults, tree);

@@ -34,6 +34,9 @@ import org.yaml.snakeyaml.nodes.Tag;
  * fault. The field decides the type of a scalar, not YAML: {@code meshVersion: 1.10} stays {@code 1.10}.
  */
 public final class MessageReader {
+    /** Converting a number takes time that grows with the square of its length. */
+    static final int NUMBER_CHARS_MAX = 1_200;
+
     private final Faults faults;
 
     public MessageReader(Faults faults) {
@@ -65,7 +68,7 @@ public final class MessageReader {
         Set<String> seen = new HashSet<>();
         for (NodeTuple entry : mapping.getValue()) {
             String name = key(entry);
-            String fieldPath = path.isEmpty() ? name : path + "." + name;
+            String fieldPath = Faults.member(path, name);
             FieldDescriptor field = find(into, name);
             if (field == null) {
                 faults.unknownField(entry.getKeyNode(), fieldPath, name, names(into));
@@ -132,7 +135,7 @@ public final class MessageReader {
         Set<String> seen = new HashSet<>();
         for (NodeTuple entry : mapping.getValue()) {
             String name = key(entry);
-            String entryPath = path + "." + name;
+            String entryPath = Faults.member(path, name);
             if (!seen.add(name)) {
                 faults.add(entry.getKeyNode(), entryPath, "given twice");
                 continue;
@@ -162,8 +165,8 @@ public final class MessageReader {
         try {
             return switch (field.getJavaType()) {
                 case STRING -> text;
-                case INT -> new BigDecimal(text).intValueExact();
-                case LONG -> new BigDecimal(text).longValueExact();
+                case INT -> decimal(text).intValueExact();
+                case LONG -> decimal(text).longValueExact();
                 case DOUBLE -> Double.valueOf(text);
                 case FLOAT -> Float.valueOf(text);
                 case BOOLEAN -> bool(scalar);
@@ -180,6 +183,13 @@ public final class MessageReader {
                     "'" + text + "' is not a valid " + field.getType().name().toLowerCase(java.util.Locale.ROOT));
         }
         return null;
+    }
+
+    private static BigDecimal decimal(String text) {
+        if (text.length() > NUMBER_CHARS_MAX) {
+            throw new IllegalArgumentException("too many digits");
+        }
+        return new BigDecimal(text);
     }
 
     private static boolean bool(ScalarNode scalar) {

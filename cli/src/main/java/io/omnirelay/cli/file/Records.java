@@ -56,7 +56,7 @@ public interface Records extends AutoCloseable {
         try {
             Optional<List<Peer>> peers = ConsulServices.read(text, nodeAddress, notes);
             if (peers.isEmpty()) {
-                return MeshFile.open(text, wanted);
+                return MeshFile.open(text, wanted, notes);
             }
             text.close();
             return of(RecordKind.PEER, wanted.contains(RecordKind.PEER) ? peers.get() : List.of());

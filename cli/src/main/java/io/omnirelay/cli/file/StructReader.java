@@ -57,6 +57,7 @@ public final class StructReader {
         String text = scalar.getValue();
         boolean isNamedSo = path.toLowerCase(Locale.ROOT).endsWith("version") && text.matches("\\d+\\.\\d*0");
         return !JsonTree.isJson(scalar)
+                && text.length() <= MessageReader.NUMBER_CHARS_MAX
                 && (isNamedSo || LOSES_ZERO.matcher(text).matches());
     }
 
@@ -68,7 +69,7 @@ public final class StructReader {
         }
         for (NodeTuple entry : mapping.getValue()) {
             String name = MessageReader.key(entry);
-            String fieldPath = path.isEmpty() ? name : path + "." + name;
+            String fieldPath = Faults.member(path, name);
             if (struct.containsFields(name)) {
                 faults.add(entry.getKeyNode(), fieldPath, "given twice");
             }

@@ -28,7 +28,7 @@ public final class YamlText {
     /** Per tree; {@link Anchors} limits how large the aliases expand. */
     private static final int ALIASES_MAX = 10_000_000;
 
-    private static final int DEPTH_MAX = 64;
+    static final int DEPTH_MAX = 64;
 
     /** How many characters to search for the first one that is not blank: it tells whether the text may be JSON. */
     private static final int LOOK_MAX = 4096;
@@ -67,8 +67,9 @@ public final class YamlText {
     public static Node parse(String file, String text) {
         Optional<Node> json = isLikeJson(new StringReader(text)) ? JsonTree.parse(text, DEPTH_MAX) : Optional.empty();
         return json.orElseGet(() -> {
-            Node tree = composed(file, () -> new Yaml(options()).compose(new StringReader(text)));
-            resolve(file, tree);
+            YamlInput input = new YamlInput(new StringReader(text));
+            Node tree = composed(file, () -> new Yaml(options()).compose(input));
+            new Anchors(file, input).resolve(tree);
             return tree;
         });
     }
@@ -87,15 +88,16 @@ public final class YamlText {
                     return JsonTree.parse(text, DEPTH_MAX, lists, sink);
                 }
             }
-            try (Reader text = file.reader()) {
+            try (YamlInput text = new YamlInput(file.reader())) {
+                Anchors anchors = new Anchors(file.name(), text);
                 Node tree = composed(
                         file.name(),
                         () -> new ListedItems(text, options(), lists, (list, item) -> {
-                                    resolve(file.name(), item);
+                                    anchors.resolve(item);
                                     sink.accept(list, item);
                                 })
                                 .getSingleNode());
-                resolve(file.name(), tree);
+                anchors.resolve(tree);
                 return tree;
             }
         } catch (IOException e) {
@@ -131,12 +133,6 @@ public final class YamlText {
         options.setMaxAliasesForCollections(ALIASES_MAX);
         options.setNestingDepthLimit(DEPTH_MAX);
         return options;
-    }
-
-    private static void resolve(String file, Node tree) {
-        Faults faults = new Faults(file);
-        new Anchors(faults).resolve(tree);
-        faults.throwIfAny();
     }
 
     private static Node composed(String file, Supplier<@Nullable Node> composer) {

@@ -17,6 +17,9 @@ import java.util.Locale;
  * boolean even if it is 0 or no.
  */
 public final class Details {
+    /** A longer line of a document does not move the values, since every other line would be padded to its length. */
+    private static final int ALIGNED_CHARS_MAX = 256;
+
     private record Line(int depth, String label, String value) {}
 
     private final List<Line> lines = new ArrayList<>();
@@ -29,13 +32,15 @@ public final class Details {
         details.add(message, 0);
         int width = details.lines.stream()
                 .mapToInt(line -> 2 * line.depth() + line.label().length())
+                .filter(length -> length <= ALIGNED_CHARS_MAX)
                 .max()
                 .orElse(0);
         for (Line line : details.lines) {
             String label = "  ".repeat(line.depth()) + line.label();
             Colour colour = streams.colours() ? Colour.ofState(line.value()) : Colour.NONE;
             String value = colour.paint(Visible.line(line.value()));
-            streams.draw((Visible.line(label) + " ".repeat(width - label.length() + 2) + value).stripTrailing()
+            streams.draw((Visible.line(label) + " ".repeat(Math.max(0, width - label.length()) + 2) + value)
+                            .stripTrailing()
                     + System.lineSeparator());
         }
     }

@@ -10,13 +10,14 @@ import com.jayway.jsonpath.JsonPathException;
 import com.jayway.jsonpath.Option;
 import com.jayway.jsonpath.spi.json.GsonJsonProvider;
 import com.jayway.jsonpath.spi.mapper.GsonMappingProvider;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 
 /**
  * A template in the syntax of kubectl's {@code -o jsonpath}: text, and in braces paths, quoted strings, and
@@ -32,6 +33,18 @@ public final class JsonPathTemplate {
             Pattern.compile("\\{((?:\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*+'|[^{}\"'])*+)}|([^{]+)");
     /** A key with escaped dots, as in {@code .labels.app\.kubernetes\.io/name}. */
     private static final Pattern DOTTED_KEY = Pattern.compile("\\.([\\w/-]+(?:\\\\\\.[\\w/-]+)+)");
+
+    private static final int RANGE_DEPTH_MAX = 16;
+    private static final int PATH_CHARS_MAX = 1024;
+
+    /** Each recursive descent multiplies the matches by the depth of the value. */
+    private static final int DESCENTS_MAX = 3;
+
+    /** Nested ranges multiply their work. It is counted in characters, and may grow with the size of the value. */
+    private static final long WORK_MAX = 64 << 20;
+
+    private static final long WORK_PER_CHAR_MAX = 100;
+    private static final long WORK_PER_STEP = 16;
 
     private sealed interface Part {}
 
@@ -75,6 +88,9 @@ public final class JsonPathTemplate {
                         new Range(select(action.substring("range ".length()).strip()), new ArrayList<>());
                 open.element().add(range);
                 open.push(range.body());
+                if (open.size() > RANGE_DEPTH_MAX + 1) {
+                    throw new IllegalArgumentException("more than " + RANGE_DEPTH_MAX + " ranges are nested");
+                }
             } else {
                 open.element().add(action.startsWith("\"") || action.startsWith("'") ? text(action) : select(action));
             }
@@ -94,6 +110,10 @@ public final class JsonPathTemplate {
     }
 
     private static Select select(String expression) {
+        if (expression.length() > PATH_CHARS_MAX || expression.split("\\.\\.", -1).length > DESCENTS_MAX + 1) {
+            throw new IllegalArgumentException(
+                    "a path may have " + PATH_CHARS_MAX + " characters, and use .. " + DESCENTS_MAX + " times");
+        }
         if (!expression.matches("(?s)[$@.\\[].*")) {
             throw new IllegalArgumentException("{" + expression + "} is not a path, which begins with a dot");
         }
@@ -110,24 +130,63 @@ public final class JsonPathTemplate {
         }
     }
 
-    /** The template's text for one JSON value. */
+    /**
+     * The template's text for one JSON value.
+     *
+     * @throws RegistryException LIMIT_EXCEEDED if the template expands too far
+     */
     public String apply(String json) {
-        JsonElement root = JsonParser.parseString(json);
-        StringBuilder out = new StringBuilder();
-        append(parts, root, root, out);
-        return out.toString();
+        Run run = new Run(JsonParser.parseString(json), WORK_MAX + WORK_PER_CHAR_MAX * json.length());
+        run.append(parts, run.root);
+        return run.out.toString();
     }
 
-    private static void append(List<Part> parts, JsonElement root, JsonElement current, StringBuilder out) {
-        for (Part part : parts) {
-            switch (part) {
-                case Text(String text) -> out.append(text);
-                case Select select ->
-                    out.append(select.matches(root, current).stream()
-                            .map(JsonPathTemplate::shown)
-                            .collect(Collectors.joining(" ")));
-                case Range(Select over, List<Part> body) ->
-                    over.matches(root, current).forEach(item -> append(body, root, item, out));
+    /** One application of the template. */
+    private static final class Run {
+        private final JsonElement root;
+        private final StringBuilder out = new StringBuilder();
+        private long workLeft;
+
+        Run(JsonElement root, long workMax) {
+            this.root = root;
+            this.workLeft = workMax;
+        }
+
+        void append(List<Part> parts, JsonElement current) {
+            for (Part part : parts) {
+                switch (part) {
+                    case Text(String text) -> print(text);
+                    case Select select -> {
+                        String separator = "";
+                        for (JsonElement match : matches(select, current)) {
+                            print(separator + shown(match));
+                            separator = " ";
+                        }
+                    }
+                    case Range(Select over, List<Part> body) ->
+                        matches(over, current).forEach(item -> append(body, item));
+                }
+            }
+        }
+
+        private List<JsonElement> matches(Select select, JsonElement current) {
+            List<JsonElement> matches = select.matches(root, current);
+            spend(WORK_PER_STEP * (1L + matches.size()));
+            return matches;
+        }
+
+        private void print(String text) {
+            spend(text.length());
+            out.append(text);
+        }
+
+        private void spend(long work) {
+            workLeft -= work;
+            if (workLeft < 0) {
+                throw RegistryException.of(
+                        ErrorCode.LIMIT_EXCEEDED,
+                        "the JSONPath template expands too far",
+                        "Nest fewer ranges, or use -o json with jq.");
             }
         }
     }

@@ -100,10 +100,13 @@ public final class JsonTree {
     }
 
     private static JsonParser parser(Reader text, int depthMax) throws IOException {
+        // A stored document may have any member names, including long ones and many with the same hash code.
         return JsonFactory.builder()
+                .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
                 .streamReadConstraints(StreamReadConstraints.builder()
                         .maxNestingDepth(depthMax)
                         .maxStringLength(Integer.MAX_VALUE)
+                        .maxNameLength(Integer.MAX_VALUE)
                         .build())
                 .build()
                 .createParser(text);
@@ -159,8 +162,13 @@ public final class JsonTree {
     }
 
     private static String withoutExponent(String number) {
-        BigDecimal decimal = new BigDecimal(number);
-        return Math.abs((long) decimal.scale()) > EXPONENT_MAX ? number : decimal.toPlainString();
+        try {
+            BigDecimal decimal = new BigDecimal(number);
+            return Math.abs((long) decimal.scale()) > EXPONENT_MAX ? number : decimal.toPlainString();
+        } catch (NumberFormatException e) {
+            // The exponent does not fit into an int.
+            return number;
+        }
     }
 
     private ScalarNode text(String text) {

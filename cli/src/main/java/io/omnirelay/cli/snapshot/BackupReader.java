@@ -59,7 +59,7 @@ final class BackupReader {
         long revision = header.getHistoryAfter();
         while (true) {
             byte[] before = Sha256.soFar(digest);
-            BackupPart part = BackupPart.parseDelimitedFrom(in);
+            BackupPart part = BackupParts.next(in);
             if (part == null) {
                 throw new EOFException();
             }
@@ -105,7 +105,7 @@ final class BackupReader {
         try (InputStream raw = new BufferedInputStream(Files.newInputStream(path), 1 << 16)) {
             int format = format(firstLine(raw));
             try (DigestInputStream in = new DigestInputStream(new GZIPInputStream(raw, 1 << 16), Sha256.start())) {
-                BackupPart first = BackupPart.parseDelimitedFrom(in);
+                BackupPart first = BackupParts.next(in);
                 if (first == null || !first.hasHeader()) {
                     throw damaged(name, "it has no header");
                 }

@@ -1,5 +1,7 @@
 package io.omnirelay.cli.ops.backup;
 
+import com.google.protobuf.DiscardUnknownFieldsParser;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.MutationOptions;
@@ -11,9 +13,11 @@ import io.meshkit.v1.RestoreRequest;
 import io.meshkit.v1.RestoreResponse;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.file.StorableConfig;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.snapshot.RestorePoint;
+import io.omnirelay.transport.internal.MessageNesting;
 import java.util.concurrent.locks.LockSupport;
 
 /** Sends the records of a backup to a registry, which takes nothing else meanwhile. Thread: one. */
@@ -24,6 +28,7 @@ public final class SnapshotRestoring {
     private static final long WAIT_MS_MAX = 1_000;
 
     private final Session session;
+    private final Streams streams;
     private final Progress progress;
     private final RestorePoint point;
     private final RestoreBegin begin;
@@ -40,6 +45,7 @@ public final class SnapshotRestoring {
         // The same for the same restore, so that an approval stays valid no matter who repeats the command.
         this.id = point.clusterId() + "@" + point.revision();
         this.session = session;
+        this.streams = streams;
         this.progress = new Progress(streams);
         this.point = point;
         this.begin = begin;
@@ -100,13 +106,32 @@ public final class SnapshotRestoring {
             point.records(record -> {
                 // A quorum below feature level 3 would take them.
                 if (!AccessChanges.isLink(record) && !(skipsGrants && AccessChanges.isGrant(record))) {
-                    add(record);
+                    add(loggable(record));
                 }
             });
             flush();
             return finish();
         } finally {
             progress.clear();
+        }
+    }
+
+    /** Earlier releases stored records that are nested too deeply for the log entry that would restore them. */
+    private RegistryRecord loggable(RegistryRecord record) {
+        if (MessageNesting.isRestorable(record)) {
+            return record;
+        }
+        if (record.getConfig().hasDocument()) {
+            return record.toBuilder()
+                    .setConfig(StorableConfig.asJsonText(record.getConfig(), streams::note))
+                    .build();
+        }
+        try {
+            // In other records, only unknown fields can be so deep.
+            return DiscardUnknownFieldsParser.wrap(RegistryRecord.parser()).parseFrom(record.toByteString());
+        } catch (InvalidProtocolBufferException e) {
+            // The registry refuses it, and says why.
+            return record;
         }
     }
 

@@ -27,6 +27,7 @@ import org.yaml.snakeyaml.nodes.Tag;
  */
 public record Difference(
         String field, @Nullable String before, @Nullable String after) {
+    private static final int PATH_CHARS_MAX = 512;
 
     static List<Difference> between(Message before, Message after) {
         Map<String, String> old = values(before);
@@ -45,8 +46,9 @@ public record Difference(
         return values;
     }
 
+    /** A value with a long path is compared as a whole, because each of its members would repeat the path. */
     private static void collect(Node node, String path, Map<String, String> into) {
-        if (!(node instanceof MappingNode mapping) || mapping.getValue().isEmpty()) {
+        if (!(node instanceof MappingNode mapping) || mapping.getValue().isEmpty() || path.length() > PATH_CHARS_MAX) {
             into.put(path, text(node));
             return;
         }

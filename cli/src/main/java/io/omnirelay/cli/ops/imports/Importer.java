@@ -12,7 +12,9 @@ import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerAdminState;
 import io.meshkit.v1.RecordMeta;
 import io.omnirelay.cli.file.RecordKind;
+import io.omnirelay.cli.file.StorableConfig;
 import io.omnirelay.cli.ops.imports.ImportResult.Fate;
+import io.omnirelay.cli.output.Json;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -166,7 +168,7 @@ public final class Importer {
     private CompletableFuture<Placed> meet(RecordKind kind, Message record, Message found) {
         Message held = kind.importable(found);
         Message wanted = Normal.form(record, held, balanced);
-        if (wanted.equals(held)) {
+        if (wanted.equals(held) || looksAlike(wanted, held)) {
             return CompletableFuture.completedFuture(placed(ImportResult.of(kind, record, Fate.UNCHANGED)));
         }
         List<Difference> differences = Difference.between(held, wanted);
@@ -187,6 +189,11 @@ public final class Importer {
                 yield done.thenApply(any -> new Placed(fated.apply(Fate.CHANGED), last));
             }
         };
+    }
+
+    /** An export has neither the unknown fields nor the invalid values that earlier releases stored. */
+    private static boolean looksAlike(Message wanted, Message held) {
+        return Json.line(wanted).equals(Json.line(StorableConfig.of(held, note -> {})));
     }
 
     /** Whether this import itself created the record, and was interrupted before it reached its final state. */

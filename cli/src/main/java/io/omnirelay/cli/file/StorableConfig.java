@@ -1,0 +1,54 @@
+package io.omnirelay.cli.file;
+
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.ConfigValues;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigFormat;
+import io.meshkit.v1.ConfigText;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.transport.internal.MessageNesting;
+import java.util.function.Consumer;
+
+/** Keeps the content of a document that an earlier release stored, and that exceeds today's limits, in another format. */
+public final class StorableConfig {
+    private StorableConfig() {}
+
+    /**
+     * The record itself, unless it is such a document.
+     *
+     * @param notes is notified if the format changes
+     */
+    public static Message of(Message record, Consumer<String> notes) {
+        if (!(record instanceof ConfigDocument config)) {
+            return record;
+        }
+        if (!config.hasText()) {
+            return MessageNesting.isStorable(config.getDocument()) ? config : asJsonText(config, notes);
+        }
+        try {
+            ConfigValues.checkSyntax("config " + config.getName(), config.getText());
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.LIMIT_EXCEEDED) {
+                notes.accept(e.detail().getMessage() + "; it becomes plain text");
+                return config.toBuilder()
+                        .setText(config.getText().toBuilder().setFormat(ConfigFormat.CONFIG_FORMAT_TEXT))
+                        .build();
+            }
+        }
+        return config;
+    }
+
+    /** A structured document as a text with the same values. */
+    public static ConfigDocument asJsonText(ConfigDocument config, Consumer<String> notes) {
+        notes.accept("config " + config.getName()
+                + " is nested too deeply for a structured document; it becomes a text in the format json");
+        return config.toBuilder()
+                .clearDocument()
+                .setText(ConfigText.newBuilder()
+                        .setFormat(ConfigFormat.CONFIG_FORMAT_JSON)
+                        .setContent(Json.line(config.getDocument())))
+                .build();
+    }
+}

@@ -1,0 +1,58 @@
+package io.omnirelay.cli.file;
+
+import java.io.IOException;
+import java.io.Reader;
+import org.yaml.snakeyaml.error.YAMLException;
+
+/** Counts the characters of a YAML text, and limits its lines. Not thread-safe. */
+final class YamlInput extends Reader {
+    /** The parser takes quadratic time for a long token. The largest document fits, even if each character is escaped. */
+    private static final int LINE_CHARS_MAX = 4 << 20;
+
+    /** Each use of a {@code %TAG} directive copies its prefix. */
+    private static final int DIRECTIVE_CHARS_MAX = 1024;
+
+    private static final String DIRECTIVE = "%TAG";
+
+    private final Reader text;
+    private long count;
+    private int column;
+    private boolean mayBeDirective = true;
+
+    YamlInput(Reader text) {
+        this.text = text;
+    }
+
+    /** The number of characters that were read so far. */
+    long count() {
+        return count;
+    }
+
+    @Override
+    public int read(char[] into, int offset, int length) throws IOException {
+        int read = text.read(into, offset, length);
+        for (int i = offset; i < offset + read; i++) {
+            note(into[i]);
+        }
+        return read;
+    }
+
+    private void note(char c) {
+        count++;
+        if (c == '\n' || c == '\r' || c == '\u0085' || c == '\u2028' || c == '\u2029') {
+            column = 0;
+            mayBeDirective = true;
+            return;
+        }
+        mayBeDirective &= column >= DIRECTIVE.length() || DIRECTIVE.charAt(column) == c;
+        int charsMax = mayBeDirective ? DIRECTIVE_CHARS_MAX : LINE_CHARS_MAX;
+        if (c != '\uFEFF' && ++column > charsMax) {
+            throw new YAMLException("a line has more than " + charsMax + " characters");
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        text.close();
+    }
+}

@@ -1,0 +1,38 @@
+package io.omnirelay.cli.snapshot;
+
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import io.meshkit.v1.BackupPart;
+import io.omnirelay.transport.DeepMessages;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the parts of a backup from its uncompressed stream. */
+final class BackupParts {
+    /** A part has about 256 KiB, or one audit entry of a few MiB. A small compressed file could claim 2 GiB. */
+    private static final int BYTES_MAX = 64 << 20;
+
+    private BackupParts() {}
+
+    /** The next part; null at the end of the stream. */
+    static @Nullable BackupPart next(InputStream in) throws IOException {
+        int first = in.read();
+        if (first < 0) {
+            return null;
+        }
+        int length = CodedInputStream.readRawVarint32(first, in);
+        if (length < 0 || length > BYTES_MAX) {
+            throw new InvalidProtocolBufferException("a part has " + length + " bytes");
+        }
+        byte[] bytes = in.readNBytes(length);
+        if (bytes.length < length) {
+            throw new EOFException();
+        }
+        // Earlier releases stored documents that exceed protobuf's usual limit on nesting once they are in a part.
+        return DeepMessages.merge(UnsafeByteOperations.unsafeWrap(bytes), BackupPart.newBuilder())
+                .build();
+    }
+}
