@@ -1204,6 +1204,8 @@
             <configuration>
               <doclint>${javadoc.lint}</doclint>
               <release>${maven.compiler.release}</release>
+              <!-- The sources are not a module, although the SDK's jar has a module descriptor. -->
+              <legacyMode>true</legacyMode>
               <detectJavaApiLink>false</detectJavaApiLink>
               <notimestamp>true</notimestamp>
               <quiet>true</quiet>

@@ -16,6 +16,8 @@
   <properties>
     <!-- Its quorums spend most of their time waiting for elections. -->
     <test.parallelism>6</test.parallelism>
+    <!-- It is published only because the testkit's POM names the server, and has no API for users. -->
+    <javadoc.lint>none</javadoc.lint>
   </properties>
 
   <dependencies>

@@ -17,6 +17,8 @@
     <!-- Several quorums live in the test JVM. A full collection would stop them all for longer than an election timeout. -->
     <test.heap>2g</test.heap>
     <test.gc>-XX:+UseG1GC -XX:+ExplicitGCInvokesConcurrent -Xms1g</test.gc>
+    <!-- It is published only because the testkit's POM names the server, and has no API for users. -->
+    <javadoc.lint>none</javadoc.lint>
   </properties>
 
   <dependencies>
