@@ -1,6 +1,7 @@
 package io.meshkit.domain;
 
 import io.meshkit.domain.records.ReplicationKind;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CommandOutcome;
@@ -13,10 +14,14 @@ import java.util.function.Predicate;
  *
  * @param batch        everything to write, atomically, with the entry's (term, index)
  * @param outcomes     one per command, in order
- * @param entries      one per new revision, in order of revision; these are what watches publish
+ * @param entries      one per new revision, in order of revision; these are what watches publish. Their config
+ *                     documents are not parsed ({@link EncodedDocuments})
  * @param entryBytes   for each of these entries the size of its journal row; computing it again would be expensive
  * @param featureLevel of the state after the entry
  * @param replaced     the entry changed the state as a whole: the audit entries do not show what changed
+ * @param firstCommand index in the entry of the command to which the first outcome belongs
+ * @param isComplete   false if this is only a part of a large entry. The batch then has no position; the caller must
+ *                     write it and apply the same entry again, which continues with the next command
  */
 public record Applied(
         WriteBatch batch,
@@ -24,11 +29,24 @@ public record Applied(
         List<AuditEntry> entries,
         List<Integer> entryBytes,
         int featureLevel,
-        boolean replaced) {
+        boolean replaced,
+        int firstCommand,
+        boolean isComplete) {
     public Applied {
         outcomes = List.copyOf(outcomes);
         entries = List.copyOf(entries);
         entryBytes = List.copyOf(entryBytes);
+    }
+
+    /** A whole entry. */
+    public Applied(
+            WriteBatch batch,
+            List<CommandOutcome> outcomes,
+            List<AuditEntry> entries,
+            List<Integer> entryBytes,
+            int featureLevel,
+            boolean replaced) {
+        this(batch, outcomes, entries, entryBytes, featureLevel, replaced, 0, true);
     }
 
     /** Whether the entry made a matching change. Called for every entry, on the apply thread. */

@@ -21,7 +21,7 @@ import java.util.List;
  *
  * <p>Immutable, as long as nobody writes to the rows.
  *
- * @param field of the response: a message with a {@code meta}; repeated unless there is one row
+ * @param field of the response: an audit entry, or a message with a {@code meta}; repeated unless there is one row
  */
 public record EncodedRows(FieldDescriptor field, List<Row> rows) {
     /**

@@ -2,14 +2,17 @@ package io.meshkit.domain;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.access.AccessGate;
+import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.DocumentRules;
 import io.meshkit.domain.kernel.EntryApplier;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LaterFields;
+import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Requests;
 import io.meshkit.domain.leadership.Fencing;
+import io.meshkit.domain.outcomes.RecordReferences;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.policies.PolicyGate;
 import io.meshkit.domain.rows.Tables;
@@ -74,7 +77,7 @@ public final class RegistryStateMachine {
 
     /**
      * Applies the entry to the state that the view shows. The view is only read; the caller writes the batch, which is
-     * never empty because it holds the position.
+     * never empty. An entry that would take too much memory is applied in parts ({@link Applied#isComplete}).
      *
      * @param position after every position applied before
      * @throws IllegalStateException if this version does not know the entry's format or an operation, or if the
@@ -97,7 +100,9 @@ public final class RegistryStateMachine {
                 position.term(),
                 position.index());
         List<CommandOutcome> outcomes = new ArrayList<>(entry.getCommandsCount());
-        for (Command logged : entry.getCommandsList()) {
+        int first = applier.commands();
+        while (applier.commands() < entry.getCommandsCount() && !applier.isFull()) {
+            Command logged = entry.getCommands(applier.commands());
             // Drops the fields that members of older versions do not know: they must have no effect here either.
             Command command = applier.featureLevel() == FeatureLevel.NEWEST
                     ? logged
@@ -105,13 +110,16 @@ public final class RegistryStateMachine {
             Commands.requireKnown(command);
             outcomes.add(applier.apply(request(command)));
         }
+        boolean isComplete = applier.commands() >= entry.getCommandsCount();
         return new Applied(
-                applier.finish(),
+                applier.finish(isComplete),
                 outcomes,
                 applier.entries(),
                 applier.entryBytes(),
                 applier.featureLevel(),
-                applier.replaced());
+                applier.replaced(),
+                first,
+                isComplete);
     }
 
     /**
@@ -121,7 +129,31 @@ public final class RegistryStateMachine {
      * @param nowMs the node's wall clock, Unix ms
      */
     public CommandOutcome dryRun(StoreView view, Command command, long nowMs) {
-        return outsideTheLog(view, nowMs).preview(request(command));
+        return dryRun(view, command, nowMs, true);
+    }
+
+    /** @param mayBeCostly if false, a costly command is postponed, so that the caller can limit how many run at once */
+    public CommandOutcome dryRun(StoreView view, Command command, long nowMs, boolean mayBeCostly) {
+        return outsideTheLog(view, nowMs).preview(request(command), mayBeCostly);
+    }
+
+    /** Whether it takes no dry run to see that the valid command stays within its budget and has a small outcome. */
+    public static boolean isPlainlyCheap(StoreView view, Command command) {
+        Message operation = Commands.operation(command);
+        if (!Budget.limits(operation)) {
+            return true;
+        }
+        RecordRef<?> record = onlyRecord(CommandHandlers.of(operation), operation);
+        if (record == null) {
+            return false;
+        }
+        byte[] row = view.get(Tables.RECORDS, record.key());
+        return row == null || row.length <= RecordReferences.INLINE_BYTES_MAX;
+    }
+
+    @SuppressWarnings("unchecked")
+    private static <Q extends Message> @Nullable RecordRef<?> onlyRecord(CommandHandler<Q> handler, Message operation) {
+        return handler.onlyRecord((Q) operation);
     }
 
     /**
@@ -130,7 +162,12 @@ public final class RegistryStateMachine {
      * @return empty if the command has to go through the log
      */
     public Optional<CommandOutcome> earlierOutcome(StoreView view, Command command) {
-        return Optional.ofNullable(outsideTheLog(view, 0).earlierOutcome(request(command)));
+        return earlierOutcome(view, command, true);
+    }
+
+    /** @param mayBeCostly if false, a large outcome is postponed */
+    public Optional<CommandOutcome> earlierOutcome(StoreView view, Command command, boolean mayBeCostly) {
+        return Optional.ofNullable(outsideTheLog(view, 0).earlierOutcome(request(command), mayBeCostly));
     }
 
     private EntryApplier outsideTheLog(StoreView view, long nowMs) {

@@ -2,6 +2,8 @@ package io.meshkit.domain;
 
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.outcomes.OutcomeAccount;
+import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
@@ -43,6 +45,8 @@ public final class StateReset {
                 }
             }
         }
+        KeyRange accounts = OutcomeAccount.rows();
+        batch.deleteRange(accounts.table(), accounts.from(), accounts.to());
         StateRows.putState(batch, next(StateRows.read(earlier), StateRows.read(now)));
         StateMeta.position(now).ifPresent(position -> StateMeta.putPosition(batch, position));
         return batch;

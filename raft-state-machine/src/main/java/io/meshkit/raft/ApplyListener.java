@@ -26,7 +26,7 @@ public interface ApplyListener {
         }
     }
 
-    /** The entry at the index has been applied. */
+    /** The entry at the index has been applied, or a part of it. */
     void applied(long index, Applied applied);
 
     /** The whole state is another one at the index; what is different was not announced. */

@@ -149,8 +149,10 @@ class ConfigHandlersTest {
                         .build();
                 Applied applied = registry.apply(LogEntry.parseFrom(entry.toByteArray()));
                 assertThat(applied.outcomes().getFirst().hasRejection()).isFalse();
-                assertThat(AuditEntry.parseFrom(applied.entries().getFirst().toByteArray()))
-                        .isEqualTo(applied.entries().getFirst());
+                AuditEntry parsed =
+                        AuditEntry.parseFrom(applied.entries().getFirst().toByteArray());
+                assertThat(parsed.getChanges(0).getAfter().getConfig().getDocument())
+                        .isEqualTo(of(deepest).getPatch());
                 assertThat(applied.entryBytes())
                         .containsExactly(applied.entries().getFirst().getSerializedSize());
                 ListAuditResponse audit =

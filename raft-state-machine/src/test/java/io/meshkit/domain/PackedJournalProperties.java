@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.v1.AuditEntry;
@@ -51,7 +52,9 @@ class PackedJournalProperties {
 
             assertThat(registry.query(ListAuditRequest.getDefaultInstance(), ListAuditResponse.class)
                             .getEntriesList())
-                    .isEqualTo(registry.journal);
+                    .isEqualTo(registry.journal.stream()
+                            .map(EncodedDocuments::parsed)
+                            .toList());
             byte[] hash = new byte[StateMeta.HASH_BYTES];
             for (AuditEntry entry : registry.journal) {
                 assertThat(Journal.get(registry.store, entry.getRevision())).isEqualTo(entry);

@@ -201,6 +201,12 @@ public final class Grants implements Authority {
     }
 
     @Override
+    public boolean isAdministrator(Message operation, long timeMs) {
+        VerbRule rule = VerbRule.of(operation);
+        return rule != null && refusalAnywhere(rule.needing(Scope.SCOPE_ADMIN), timeMs) == null;
+    }
+
+    @Override
     public <T extends Message> boolean sees(RecordRef<T> ref, @Nullable T record, long timeMs) {
         return refusal(VerbRule.toGet(ref.kind().name()), ref, record, timeMs) == null;
     }

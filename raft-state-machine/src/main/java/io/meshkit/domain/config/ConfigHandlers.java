@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.records.ConfigKind;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.domain.validation.Labels;
@@ -81,11 +82,13 @@ public final class ConfigHandlers {
 
     private static Decision<ConfigDocument> put(
             CommandContext context, PutConfigRequest request, @Nullable ConfigDocument current) {
-        ConfigDocument.Builder config = changing(current, request.getName());
+        ConfigDocument.Builder config = current == null
+                ? ConfigDocument.newBuilder().setName(request.getName())
+                : EncodedDocuments.withoutDocument(current);
         if (request.hasDocument()) {
             config.clearText().setDocument(request.getDocument());
         } else {
-            config.clearDocument().setText(request.getText());
+            config.setText(request.getText());
             if (request.getText().getFormat() == ConfigFormat.CONFIG_FORMAT_UNSPECIFIED) {
                 config.getTextBuilder().setFormat(ConfigFormat.CONFIG_FORMAT_TEXT);
             }
@@ -95,7 +98,9 @@ public final class ConfigHandlers {
 
     private static Decision<ConfigDocument> patch(
             CommandContext context, PatchConfigRequest request, @Nullable ConfigDocument current) {
-        ConfigDocument.Builder config = changing(current, nameOf(request));
+        ConfigDocument.Builder config = current == null
+                ? ConfigDocument.newBuilder().setName(nameOf(request))
+                : EncodedDocuments.parsed(current).toBuilder();
         Check check = new Check();
         if (!config.hasText()) {
             config.setDocument(MergePatch.apply(config.getDocument(), request.getPatch()));
@@ -111,10 +116,6 @@ public final class ConfigHandlers {
                     "replace it with PutConfig, omnirelay mesh config put or omnirelay mesh config edit"));
         }
         return labelled(context, config, request.getSetLabelsMap(), request.getRemoveLabelsList(), check);
-    }
-
-    private static ConfigDocument.Builder changing(@Nullable ConfigDocument current, String name) {
-        return current == null ? ConfigDocument.newBuilder().setName(name) : current.toBuilder();
     }
 
     /** Changes the labels, and stores the document unless the check or the document's own rules have failed. */

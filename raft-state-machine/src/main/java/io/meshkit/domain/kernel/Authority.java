@@ -36,6 +36,11 @@ public interface Authority {
         return refusal(operation, ref, record, timeMs);
     }
 
+    /** Whether the caller may use the RPC on every record as an administrator. */
+    default boolean isAdministrator(Message operation, long timeMs) {
+        return false;
+    }
+
     /** Whether the caller could read the record and may therefore learn about it, or that it does not exist. */
     default <T extends Message> boolean sees(RecordRef<T> ref, @Nullable T record, long timeMs) {
         return true;

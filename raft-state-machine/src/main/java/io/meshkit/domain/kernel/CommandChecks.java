@@ -93,6 +93,10 @@ final class CommandChecks {
         return askedBy;
     }
 
+    boolean isAdministrator() {
+        return authority.isAdministrator(operation, counters.timeMs);
+    }
+
     Authority authority() {
         return authority;
     }

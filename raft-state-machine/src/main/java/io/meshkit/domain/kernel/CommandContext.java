@@ -3,6 +3,7 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.Timestamp;
+import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
@@ -47,6 +48,8 @@ public final class CommandContext {
     private final List<DeniedAttempt> denials = new ArrayList<>();
     private final Supplier<Mutation> mutation;
     private final Message command;
+    private final Budget budget;
+    private final StoreView metered;
     private boolean isEvent;
 
     CommandContext(
@@ -60,15 +63,18 @@ public final class CommandContext {
             Message operation,
             Supplier<Mutation> mutation,
             MutationOptions options,
-            long term) {
+            long term,
+            Budget budget) {
         this.overlay = new Overlay(view);
+        this.budget = budget;
+        this.metered = budget.metering(overlay);
         this.counters = counters.copy();
         this.region = new RegionContext(overlay, this.counters);
         this.limits = limits;
         this.rules = rules;
         this.caller = caller;
         this.checks = new CommandChecks(operation, authority, policies, this.counters, region);
-        this.staged = new StagedChanges(overlay, this.counters);
+        this.staged = new StagedChanges(overlay, this.counters, caller, budget);
         this.command = operation;
         this.mutation = mutation;
         this.options = options;
@@ -76,9 +82,9 @@ public final class CommandContext {
         this.term = term;
     }
 
-    /** The state including everything that this command has staged. */
+    /** The state including everything that this command has staged. Reads are charged to its {@link Budget}. */
     public StoreView view() {
-        return overlay;
+        return metered;
     }
 
     public DomainLimits limits() {
@@ -145,7 +151,8 @@ public final class CommandContext {
                 other,
                 this::mutation,
                 Requests.options(other),
-                term);
+                term,
+                budget.forTrying(other));
     }
 
     /**
@@ -320,22 +327,19 @@ public final class CommandContext {
         return counters.count(LeaseRows.COUNTED_AS);
     }
 
+    /** Whether the limit on a kind of record or on leases, or its reserve, lets the caller create another. */
+    boolean hasRoom(String kind, long limit) {
+        return staged.reserves().hasRoom(kind, limit, checks::isAdministrator);
+    }
+
     /** Stages the new state of the lease. */
     public void putLease(LeaseRow lease) {
-        byte[] key = LeaseRows.key(lease.getId());
-        if (overlay.get(Tables.LEASES, key) == null) {
-            counters.add(LeaseRows.COUNTED_AS, 1);
-        }
-        overlay.put(Tables.LEASES, key, Bytes.of(lease));
+        staged.putLease(lease, limits());
     }
 
     /** Stages the end of the lease. */
     public void endLease(long id) {
-        byte[] key = LeaseRows.key(id);
-        if (overlay.get(Tables.LEASES, key) != null) {
-            counters.add(LeaseRows.COUNTED_AS, -1);
-            overlay.delete(Tables.LEASES, key);
-        }
+        staged.endLease(id);
     }
 
     /** Stages the new state of the record, which must differ from the current one. */
@@ -376,6 +380,10 @@ public final class CommandContext {
     /** The journal size of the changes so far. */
     public long changedBytes() {
         return staged.bytes();
+    }
+
+    public Budget budget() {
+        return budget;
     }
 
     boolean hasChanges() {
@@ -473,7 +481,7 @@ public final class CommandContext {
         if (kind.governsActions()) {
             counters.policyRevision = nextRevision;
         }
-        staged.updateIndexesAndCount(kind, before, after);
+        staged.updateIndexesAndCount(ref, before, after, limits());
         kind.onChange(this, ref, before, after);
         staged.add(EncodedChange.of(ref, before, beforeRow, after, afterRow));
     }

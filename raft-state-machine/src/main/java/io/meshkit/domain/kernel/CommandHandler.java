@@ -2,6 +2,7 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
 import io.meshkit.domain.validation.Check;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The handler of one RPC: its request and response types, the checks that do not depend on the state, and the
@@ -30,6 +31,11 @@ public interface CommandHandler<Q extends Message> {
     /** Whether the RPC is also decided while a backup is being restored. */
     default boolean worksDuringRestore() {
         return false;
+    }
+
+    /** The record on whose size the cost of the valid request depends; null if it may depend on several. */
+    default @Nullable RecordRef<?> onlyRecord(Q request) {
+        return null;
     }
 
     /** The request without the fields that the receiving node sets anew at each attempt: identifies retries. */

@@ -4,7 +4,11 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.outcomes.OutcomeAccount;
+import io.meshkit.domain.outcomes.RecordReferences;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedParts;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
@@ -19,6 +23,7 @@ import io.meshkit.v1.ChangeOrigin;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.DedupeRow;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RegistryRecord;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.List;
@@ -106,26 +111,91 @@ public final class Dedupe {
         overlay.put(Tables.DEDUPE_EXPIRY, RowKeys.dedupeExpiry(expiresAtMs, key), Bytes.NONE);
     }
 
-    /** The outcome stored for the row's command. */
-    static CommandOutcome outcome(StoreView view, DedupeRow row) {
-        return new KeptOutcome(row.getOutcome(), row.getRecordRevision()).restored(view);
+    /**
+     * Stores the outcome of a command that was decided at feature level 4 or later, and charges it to the principal.
+     *
+     * @param freeBytes the size up to which the row is not charged
+     */
+    static void putCharged(
+            Overlay overlay,
+            byte[] key,
+            DedupeRow.Builder row,
+            EntryApplier.Request<?> request,
+            long freeBytes,
+            DomainLimits limits,
+            long timeMs) {
+        RecordReferences.shrink(overlay, request.handler().responsePrototype().getDescriptorForType(), row);
+        long bytes = 2L * key.length + row.build().getSerializedSize() - freeBytes;
+        if (bytes > 0 && !request.caller().isSystem()) {
+            OutcomeAccount account =
+                    new OutcomeAccount(overlay, request.caller().principal(), limits, timeMs);
+            if (account.refusal() == null || row.getOutcome().hasRejection()) {
+                account.charge(bytes);
+            } else {
+                // It is too late to refuse the command, but its result is enough to keep a retry from repeating it.
+                row.setOutcome(Outcomes.withResultOnly(request.handler(), row.getOutcome()))
+                        .clearReferences()
+                        .clearRecordRevision();
+            }
+        }
+        put(overlay, key, row, timeMs + limits.dedupeRetentionMs());
     }
 
-    /** Called before the journal entry is removed: a row that refers to its record gets its own copy of the record. */
-    static void detach(Overlay overlay, AuditEntry entry) {
+    /** What other regions need to answer a retry; of a large response only its result. */
+    static ByteString forOtherRegions(EntryApplier.Request<?> request, KeptOutcome kept) {
+        KeptOutcome sent = kept.outcome().getResponse().size() > DomainLimits.REPLICATED_RESPONSE_BYTES_MAX
+                ? KeptOutcome.whole(Outcomes.withResultOnly(request.handler(), kept.outcome()))
+                : kept;
+        return row(request.payloadHash(), sent, null).build().toByteString();
+    }
+
+    /** The answer to a retry. If its records cost more than a command may, it has only the result. */
+    static CommandOutcome replay(StoreView view, DedupeRow row, CommandHandler<?> handler, Budget budget) {
+        // Earlier versions stored such a response whole. All members must charge the same for it.
+        CommandOutcome outcome = row.getOutcome().getResponse().size() > Budget.RESPONSE_BYTES_MAX
+                ? Outcomes.withResultOnly(handler, row.getOutcome())
+                : null;
+        try {
+            outcome = outcome == null ? outcome(budget.metering(view), row) : outcome;
+            budget.responded(outcome.getResponse().size());
+        } catch (Budget.ExceededException e) {
+            outcome = Outcomes.withResultOnly(handler, row.getOutcome());
+        }
+        return Outcomes.replayed(handler, outcome);
+    }
+
+    /** The outcome stored for the row's command. */
+    private static CommandOutcome outcome(StoreView view, DedupeRow row) {
+        return row.getReferencesCount() > 0
+                ? RecordReferences.restore(view, row)
+                : new KeptOutcome(row.getOutcome(), row.getRecordRevision()).restored(view);
+    }
+
+    /**
+     * Called before the journal entry is removed. A row that refers to its record gets its own copy of a small record,
+     * and a reference to a large one.
+     */
+    static void detach(Overlay overlay, AuditEntry entry, int featureLevel) {
         byte[] key = RowKeys.dedupe(entry.getActor(), entry.getRequestId());
         byte[] row = overlay.get(Tables.DEDUPE, key);
         if (row == null) {
             return;
         }
         DedupeRow found = Bytes.parse(DedupeRow.parser(), row);
-        if (found.getRecordRevision() == entry.getRevision()) {
-            DedupeRow whole = found.toBuilder()
-                    .setOutcome(outcome(overlay, found))
-                    .clearRecordRevision()
-                    .build();
-            overlay.put(Tables.DEDUPE, key, Bytes.of(whole));
+        if (found.getRecordRevision() != entry.getRevision()) {
+            return;
         }
+        DedupeRow.Builder detached = found.toBuilder().clearRecordRevision();
+        RegistryRecord record = KeptOutcome.recordOf(entry);
+        if (featureLevel >= FeatureLevel.BUDGET && record.getSerializedSize() > RecordReferences.INLINE_BYTES_MAX) {
+            CommandOutcome outcome = found.getOutcome();
+            ByteString response = EncodedParts.fieldThen(KeptOutcome.RECORD_FIELD, Bytes.NONE, outcome.getResponse());
+            detached.addReferences(RecordReferences.to(record))
+                    .setOutcome(Outcomes.of(response, outcome.getRevision()));
+        } else {
+            detached.setOutcome(outcome(overlay, found));
+        }
+        overlay.put(Tables.DEDUPE, key, Bytes.of(detached.build()));
     }
 
     /** Removes expired rows, oldest first, once enough commands have passed since the last sweep. */
@@ -150,7 +220,8 @@ public final class Dedupe {
             }
         }
         for (byte[] key : expired) {
-            overlay.delete(Tables.DEDUPE, RowKeys.dedupeRowOf(key));
+            byte[] rowKey = RowKeys.dedupeRowOf(key);
+            overlay.delete(OutcomeAccount.tableOf(rowKey), rowKey);
             overlay.delete(Tables.DEDUPE_EXPIRY, key);
         }
         if (!expired.isEmpty()) {

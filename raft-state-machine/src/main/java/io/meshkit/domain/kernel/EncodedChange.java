@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One record's change, as a message and as its encoded parts in the journal.
  *
- * @param change as watchers see it
+ * @param change as watchers see it, with documents in encoded form
  * @param head   the encoded kind and name, which come first
  * @param field  of {@code RegistryRecord}: selects the kind of record
  * @param before the record's previous row, or null if there was none
@@ -34,11 +34,11 @@ record EncodedChange(RecordChange change, byte[] head, int field, byte @Nullable
         byte[] head = Bytes.of(change.build());
         int field = 0;
         if (before != null) {
-            change.setBefore(kind.wrap(before));
+            change.setBefore(kind.wrap(kind.asRead(before)));
             field = change.getBefore().getRecordCase().getNumber();
         }
         if (after != null) {
-            change.setAfter(kind.wrap(after));
+            change.setAfter(kind.wrap(kind.asRead(after)));
             field = change.getAfter().getRecordCase().getNumber();
         }
         return new EncodedChange(change.build(), head, field, beforeRow, row);

@@ -2,9 +2,10 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
-import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.budget.EntryBudget;
+import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
@@ -23,6 +24,7 @@ import io.meshkit.v1.ReplicateRequest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,7 +46,10 @@ public final class EntryApplier {
     private final List<AuditEntry> entries = new ArrayList<>();
     private final List<Integer> entryBytes = new ArrayList<>();
     private final Journal journal = new Journal();
+    private final EntryBudget room;
+    private final boolean isResumed;
     private int commands;
+    private long heldBytes;
     private boolean replaced;
 
     /** Can refuse a command before it is decided, whatever its RPC. */
@@ -72,6 +77,7 @@ public final class EntryApplier {
     /**
      * @param leaderTimeMs the leader's clock before the append; log time is this, or the last log time if the clock
      *                     went back (ADR-0004)
+     * @param index        of the log entry; 0 outside the log
      */
     public EntryApplier(
             StoreView view,
@@ -90,7 +96,12 @@ public final class EntryApplier {
         this.rules = rules;
         this.overlay = new Overlay(view);
         this.counters = StateCounters.read(view);
-        this.counters.timeMs = Math.max(leaderTimeMs, counters.timeMs);
+        this.commands = StateRows.commandsApplied(view, index);
+        this.isResumed = commands > 0;
+        this.room = new EntryBudget(!isResumed);
+        if (!isResumed) {
+            this.counters.timeMs = Math.max(leaderTimeMs, counters.timeMs);
+        }
         this.term = term;
         this.index = index;
     }
@@ -113,15 +124,26 @@ public final class EntryApplier {
     }
 
     /** Applies the command, or returns its earlier outcome if it was already applied. */
-    public <Q extends Message> CommandOutcome apply(Request<Q> request) {
+    public CommandOutcome apply(Request<?> request) {
         commands++;
+        boolean hasBudget = hasBudget();
+        Budget budget = room.next(request.caller().principal(), request.operation());
+        CommandOutcome outcome = orPostponed(() -> apply(request, budget));
+        if (hasBudget) {
+            room.spend(request.caller().principal(), budget);
+        }
+        heldBytes += outcome.getResponse().size();
+        return outcome;
+    }
+
+    private CommandOutcome apply(Request<?> request, Budget budget) {
         ErrorDetail closed = closed(request.handler());
         if (closed != null) {
             return rejected(closed);
         }
         MutationOptions options = Requests.options(request.operation());
         if (options.getDryRun()) {
-            return preview(request);
+            return preview(request, budget);
         }
         if (!Check.isRequestId(options.getRequestId())) {
             return rejected(request.invalid()
@@ -133,23 +155,40 @@ public final class EntryApplier {
             return repeat(request, options, key);
         }
         ByteString payloadHash = request.payloadHash();
-        CommandOutcome earlier = earlierOutcome(request, key, payloadHash);
+        CommandOutcome earlier = earlierOutcome(request, key, payloadHash, budget);
         if (earlier != null) {
             return earlier;
         }
-        Decided decided = request.invalid()
-                .map(error -> Decided.keptWhole(rejected(error)))
-                .orElseGet(() -> decide(request, options));
-        if (isDenial(decided.outcome()) || isForAnotherRegion(decided.outcome())) {
-            // Not stored: the same request may succeed after a grant or a failover.
+        boolean hasBudget = hasBudget();
+        Decided decided = decide(request, options, hasBudget ? budget : Budget.NONE);
+        if (decided.kept() == null) {
             return decided.outcome();
         }
-        Dedupe.put(overlay, key, Dedupe.row(payloadHash, decided.kept(), decided.origin()), expiresAtMs());
+        DedupeRow.Builder row = Dedupe.row(payloadHash, decided.kept(), decided.origin());
+        if (hasBudget) {
+            Dedupe.putCharged(overlay, key, row, request, decided.freeBytes(), limits, counters.timeMs);
+        } else {
+            Dedupe.put(overlay, key, row, expiresAtMs());
+            // Older members apply the command whatever it costs. Only its response can be left to a retry.
+            budget.responded(decided.outcome().getResponse().size());
+        }
         return decided.outcome();
     }
 
+    private boolean hasBudget() {
+        return counters.featureLevel >= FeatureLevel.BUDGET;
+    }
+
+    private CommandOutcome orPostponed(Supplier<CommandOutcome> outcome) {
+        try {
+            return outcome.get();
+        } catch (Budget.PostponedException e) {
+            return Outcomes.postponed(counters.revision);
+        }
+    }
+
     /** What {@link #apply} would return without deciding anything, because the request id is known; otherwise null. */
-    public @Nullable CommandOutcome earlierOutcome(Request<?> request) {
+    public @Nullable CommandOutcome earlierOutcome(Request<?> request, boolean mayBeCostly) {
         MutationOptions options = Requests.options(request.operation());
         if (closed(request.handler()) != null
                 || options.getDryRun()
@@ -157,25 +196,27 @@ public final class EntryApplier {
             return null;
         }
         byte[] key = RowKeys.dedupe(request.caller().principal(), options.getRequestId());
-        return earlierOutcome(request, key, request.payloadHash());
+        try {
+            return earlierOutcome(request, key, request.payloadHash(), Budget.of(request.operation(), mayBeCostly));
+        } catch (Budget.PostponedException e) {
+            return Outcomes.postponed(counters.revision);
+        }
     }
 
-    private @Nullable CommandOutcome earlierOutcome(Request<?> request, byte[] key, ByteString payloadHash) {
+    private @Nullable CommandOutcome earlierOutcome(
+            Request<?> request, byte[] key, ByteString payloadHash, Budget budget) {
         DedupeRow earlier = Dedupe.find(overlay, key, counters.timeMs);
         if (earlier == null) {
             return null;
         }
         return earlier.getPayloadHash().equals(payloadHash)
-                ? replayed(request.handler(), Dedupe.outcome(overlay, earlier))
+                ? Dedupe.replay(overlay, earlier, request.handler(), budget)
                 : rejected(Dedupe.reused(Requests.options(request.operation()).getRequestId()));
     }
 
     /** Applies a revision of another region. Its position guards against repeats; the outcome kept is the original's. */
     private CommandOutcome repeat(Request<?> request, MutationOptions options, byte[] key) {
-        if (request.invalid().isPresent()) {
-            return rejected(request.invalid().get());
-        }
-        Decided decided = decide(request, options);
+        Decided decided = decide(request, options, Budget.NONE);
         if (decided.origin() != null) {
             Dedupe.adopt(overlay, key, decided.origin(), counters.revision, expiresAtMs());
         }
@@ -186,51 +227,85 @@ public final class EntryApplier {
         return counters.timeMs + limits.dedupeRetentionMs();
     }
 
-    /** The outcome to return, and the part of it that is stored. */
+    /**
+     * The outcome to return.
+     *
+     * @param kept      the part of it that is stored; null if a retry is decided anew
+     * @param freeBytes of its row that are not charged to the principal
+     */
     private record Decided(
             CommandOutcome outcome,
-            KeptOutcome kept,
-            @Nullable ChangeOrigin origin) {
+            @Nullable KeptOutcome kept,
+            @Nullable ChangeOrigin origin,
+            long freeBytes) {
         static Decided keptWhole(CommandOutcome outcome) {
-            return new Decided(outcome, KeptOutcome.whole(outcome), null);
+            return new Decided(outcome, KeptOutcome.whole(outcome), null, 0);
+        }
+
+        static Decided notKept(CommandOutcome outcome) {
+            return new Decided(outcome, null, null, 0);
         }
     }
 
-    /** Decides the command as if it were the next one, and discards the result. */
-    public <Q extends Message> CommandOutcome preview(Request<Q> request) {
-        ErrorDetail closed = closed(request.handler());
-        if (closed != null) {
-            return rejected(closed);
-        }
-        if (request.invalid().isPresent()) {
-            return rejected(request.invalid().get());
+    /** Decides the command as if it were the next one, and discards the result. It has a budget at every level. */
+    public CommandOutcome preview(Request<?> request, boolean mayBeCostly) {
+        return orPostponed(() -> preview(request, Budget.of(request.operation(), mayBeCostly)));
+    }
+
+    private CommandOutcome preview(Request<?> request, Budget budget) {
+        ErrorDetail refused = Optional.ofNullable(closed(request.handler()))
+                .or(request::invalid)
+                .orElse(null);
+        if (refused != null) {
+            return rejected(refused);
         }
         MutationOptions options = Requests.options(request.operation());
-        CommandContext context = work(request, options);
-        return switch (reply(context, request, options)) {
-            case Reply.Rejected(ErrorDetail error) -> rejected(error);
-            case Reply.Accepted accepted -> {
-                MutationResult.Builder result = result(options, accepted)
-                        .setDryRun(true)
-                        .setChanged(context.hasChanges())
-                        // Not the revision that the command would get: nobody could ever read at that one.
-                        .setRevision(counters.revision)
-                        .addAllRequirements(context.requirements());
-                yield outcome(encoded(accepted, result).whole());
-            }
-        };
+        CommandContext context = work(request, options, budget);
+        try {
+            return switch (reply(context, request, options)) {
+                case Reply.Rejected(ErrorDetail error) -> rejected(error);
+                case Reply.Accepted accepted -> {
+                    MutationResult.Builder result = Outcomes.result(options, accepted)
+                            .setDryRun(true)
+                            .setChanged(context.hasChanges())
+                            // Not the revision that the command would get: nobody could ever read at that one.
+                            .setRevision(counters.revision)
+                            .addAllRequirements(context.requirements());
+                    yield Outcomes.of(Outcomes.encode(accepted, result, budget).whole(), counters.revision);
+                }
+            };
+        } catch (Budget.ExceededException e) {
+            return rejected(e.error());
+        }
     }
 
     private @Nullable ErrorDetail closed(CommandHandler<?> handler) {
         return handler.worksDuringRestore() ? null : Restoration.refusal(counters.restore);
     }
 
-    /** All writes of the entry. */
-    public WriteBatch finish() {
-        Dedupe.sweep(overlay, counters, commands, limits);
+    /** The number of the entry's commands that have been applied, including those of earlier parts. */
+    public int commands() {
+        return commands;
+    }
+
+    /** Whether so much is held in memory that it should be written before the next command is applied. */
+    public boolean isFull() {
+        return heldBytes >= EntryBudget.PART_BYTES;
+    }
+
+    /** @param isComplete false if commands of the entry remain: the next applier then continues with them */
+    public WriteBatch finish(boolean isComplete) {
+        if (isComplete) {
+            Dedupe.sweep(overlay, counters, commands, limits);
+        }
+        if (isResumed || !isComplete) {
+            StateRows.putCommandsApplied(overlay, index, isComplete ? 0 : commands);
+        }
         counters.write(overlay);
         WriteBatch batch = overlay.toBatch();
-        StateRows.putPosition(batch, term, index);
+        if (isComplete) {
+            StateRows.putPosition(batch, term, index);
+        }
         return batch;
     }
 
@@ -254,58 +329,79 @@ public final class EntryApplier {
         return entryBytes;
     }
 
-    private <Q extends Message> Decided decide(Request<Q> request, MutationOptions options) {
-        CommandContext context = work(request, options);
-        Reply reply = reply(context, request, options);
-        if (options.getRequestApproval() && reply instanceof Reply.Accepted accepted) {
-            return askForApproval(context, request, accepted);
+    private Decided decide(Request<?> request, MutationOptions options, Budget budget) {
+        if (request.invalid().isPresent()) {
+            return reject(request, request.invalid().get());
         }
-        return switch (asked(context, reply)) {
-            case Reply.Rejected(ErrorDetail error) -> Decided.keptWhole(rejected(error));
-            case Reply.Accepted accepted -> accept(context, request, accepted);
-        };
+        CommandContext context = work(request, options, budget);
+        try {
+            Reply reply = reply(context, request, options);
+            if (options.getRequestApproval() && reply instanceof Reply.Accepted accepted) {
+                return askForApproval(context, request, accepted, budget);
+            }
+            return switch (Requirements.enforce(context, reply)) {
+                case Reply.Rejected(ErrorDetail error) -> reject(request, error);
+                case Reply.Accepted accepted -> accept(context, request, accepted, budget);
+            };
+        } catch (Budget.ExceededException e) {
+            return reject(request, e.error());
+        }
     }
 
-    private Decided accept(CommandContext context, Request<?> request, Reply.Accepted accepted) {
+    private Decided reject(Request<?> request, ErrorDetail error) {
+        CommandOutcome outcome = rejected(error);
+        if (!Outcomes.isFinal(outcome)) {
+            return Decided.notKept(outcome);
+        }
+        ErrorDetail full = refusalToStore(request);
+        return full == null ? Decided.keptWhole(outcome) : Decided.notKept(rejected(full));
+    }
+
+    /** Why the outcome of a command without a revision cannot be stored, or null. */
+    private @Nullable ErrorDetail refusalToStore(Request<?> request) {
+        return hasBudget() && Budget.limits(request.operation())
+                ? new OutcomeAccount(overlay, request.caller().principal(), limits, counters.timeMs).refusal()
+                : null;
+    }
+
+    /** Nothing is charged to the budget after {@link #keep}, because the command could no longer be discarded. */
+    private Decided accept(CommandContext context, Request<?> request, Reply.Accepted accepted, Budget budget) {
         boolean changed = context.makesRevision();
+        ErrorDetail full = changed ? null : refusalToStore(request);
+        if (full != null) {
+            return Decided.notKept(rejected(full));
+        }
+        long revision = changed ? context.nextRevision() : context.counters().revision;
+        // The revision in a replicated record's header may be another region's.
+        boolean isCurrent = changed || context.counters().lastModRevision > 0;
+        MutationResult.Builder result = Outcomes.result(context.options(), accepted)
+                .setChanged(changed)
+                .setRevision(isCurrent ? revision : accepted.lastRevision());
+        Reply.EncodedResponse response = Outcomes.encode(accepted, result, budget);
         replaced |=
                 context.overlay().hasCleared() || (counters.restore == null) != (context.counters().restore == null);
         keep(context);
-        // The revision in a replicated record's header may be another region's.
-        boolean isCurrent = changed || counters.lastModRevision > 0;
-        MutationResult.Builder result = result(context.options(), accepted)
-                .setChanged(changed)
-                .setRevision(isCurrent ? counters.revision : accepted.lastRevision());
-        Reply.EncodedResponse response = encoded(accepted, result);
-        CommandOutcome outcome = outcome(response.whole());
+        CommandOutcome outcome = Outcomes.of(response.whole(), revision);
         if (!changed) {
             return Decided.keptWhole(outcome);
         }
-        KeptOutcome kept = isJournaled(response.first(), context)
-                ? new KeptOutcome(outcome(response.others()), counters.revision)
-                : KeptOutcome.whole(outcome);
-        ChangeOrigin origin = context.region().commit(counters.revision, context.modRevision());
+        KeptOutcome kept = KeptOutcome.of(response, context.encodedChanges(), revision);
+        ChangeOrigin origin = context.region().commit(revision, context.modRevision());
         if (origin != null && !request.caller().isSystem()) {
-            origin = origin.toBuilder().setRetry(retry(request, kept, result)).build();
+            origin = origin.toBuilder()
+                    .setRetry(Dedupe.forOtherRegions(request, kept))
+                    .build();
         }
+        Message operation = request.operation();
         journal(
                 context,
-                request.operation() instanceof ReplicateRequest copy
-                        ? copy.getVerb()
-                        : Requests.verb(request.operation()),
+                operation instanceof ReplicateRequest copy ? copy.getVerb() : Requests.verb(operation),
                 origin);
-        return new Decided(outcome, kept, origin);
-    }
-
-    /** What other regions need to answer a retry; of a large response only its result. */
-    private ByteString retry(Request<?> request, KeptOutcome kept, MutationResult.Builder result) {
-        KeptOutcome sent = kept;
-        if (kept.outcome().getResponse().size() > DomainLimits.REPLICATED_RESPONSE_BYTES_MAX) {
-            Reply.Accepted bare =
-                    new Reply.Accepted(request.handler().responsePrototype().newBuilderForType(), "", 0);
-            sent = KeptOutcome.whole(outcome(encoded(bare, result).whole()));
-        }
-        return Dedupe.row(request.payloadHash(), sent, null).build().toByteString();
+        return new Decided(
+                outcome,
+                kept,
+                origin,
+                OutcomeAccount.freeBytes(context.encodedChanges().size()));
     }
 
     /** Makes what the command has staged part of the entry. */
@@ -315,15 +411,6 @@ public final class EntryApplier {
         if (context.makesRevision()) {
             counters.revision = context.nextRevision();
         }
-    }
-
-    /** Whether the response's first field is the record that the newest journal entry shows as its only change. */
-    private static boolean isJournaled(Reply.@Nullable EncodedField first, CommandContext context) {
-        List<EncodedChange> changes = context.encodedChanges();
-        return first != null
-                && first.field().getNumber() == KeptOutcome.RECORD_FIELD
-                && changes.size() == 1
-                && changes.getFirst().endsWith(first.content());
     }
 
     /** Checks the right to use the RPC, then the fence, then decides, then checks the rights to the changes. */
@@ -354,42 +441,29 @@ public final class EntryApplier {
         return refused == null || isForbidden ? reply : new Reply.Rejected(refused);
     }
 
-    /** Checks policies last: nobody should approve what would fail anyway. Without changes, none apply. */
-    private static Reply asked(CommandContext context, Reply reply) {
-        if (reply instanceof Reply.Rejected) {
-            return reply;
-        }
-        ErrorDetail unmet = Requirements.refusal(context.requirements());
-        if (unmet != null) {
-            return new Reply.Rejected(unmet);
-        }
-        context.checks().policies().use(context.checks().askedBy(), context);
-        return reply;
-    }
-
     /** Discards the decision and instead creates an approval for others to give. */
-    private Decided askForApproval(CommandContext decided, Request<?> request, Reply.Accepted accepted) {
+    private Decided askForApproval(CommandContext decided, Request<?> request, Reply.Accepted accepted, Budget budget) {
         ErrorDetail refused = Requirements.refusalToAsk(decided.requirements());
         if (refused != null) {
-            return Decided.keptWhole(rejected(refused));
+            return reject(request, refused);
         }
-        MutationOptions options = decided.options();
-        CommandContext context = work(request, options);
+        CommandContext context = work(request, decided.options(), budget);
         refused = decided.checks().policies().ask(decided.checks().askedBy(), context);
         if (refused != null) {
-            return Decided.keptWhole(rejected(refused));
+            return reject(request, refused);
         }
-        String id = context.changes().getLast().getName();
+        MutationResult.Builder result = Outcomes.result(decided.options(), accepted)
+                .setEtag("")
+                .setRevision(context.nextRevision())
+                .setApprovalId(context.changes().getLast().getName());
+        ByteString response = Outcomes.encode(accepted, result, budget).whole();
         keep(context);
         journal(context, "RequestApproval", null);
-        MutationResult.Builder result = result(options, accepted)
-                .setEtag("")
-                .setRevision(counters.revision)
-                .setApprovalId(id);
-        return Decided.keptWhole(outcome(encoded(accepted, result).whole()));
+        return Decided.keptWhole(Outcomes.of(response, counters.revision));
     }
 
-    private CommandContext work(Request<?> request, MutationOptions options) {
+    /** Rights and policies are read outside the budget, because one member may have them cached and another not. */
+    private CommandContext work(Request<?> request, MutationOptions options, Budget budget) {
         Caller caller = request.caller();
         return new CommandContext(
                 overlay,
@@ -402,86 +476,18 @@ public final class EntryApplier {
                 request.operation(),
                 () -> Mutation.of(request),
                 options,
-                term);
-    }
-
-    private static boolean isDenial(CommandOutcome outcome) {
-        return outcome.hasRejection()
-                && (outcome.getRejection().getCode().equals(ErrorCode.FORBIDDEN.name())
-                        || outcome.getRejection().getCode().equals(ErrorCode.UNAUTHENTICATED.name()));
-    }
-
-    private static boolean isForAnotherRegion(CommandOutcome outcome) {
-        return outcome.getRejection().hasPrimary()
-                || outcome.getRejection().getCode().equals(ErrorCode.NO_QUORUM.name());
+                term,
+                budget);
     }
 
     private void journal(CommandContext context, String verb, @Nullable ChangeOrigin origin) {
-        MutationOptions options = context.options();
-        AuditEntry head = AuditEntry.newBuilder()
-                .setRevision(counters.revision)
-                .setTime(context.time())
-                .setActor(context.principal())
-                .setVerb(verb)
-                .setReason(options.getReason())
-                .setChangeTicket(options.getChangeTicket())
-                .setRequestId(options.getRequestId())
-                .build();
-        AuditEntry.Builder tail = AuditEntry.newBuilder()
-                .setTerm(term)
-                .setLogIndex(index)
-                .setCredential(context.caller().proof())
-                .addAllDenied(context.denials());
-        if (origin != null) {
-            tail.setOrigin(origin);
-        }
         long journalBytes = counters.journalBytes;
-        entries.add(journal.append(overlay, counters, head, context.encodedChanges(), tail.build()));
+        entries.add(journal.append(overlay, context, verb, origin, index));
         entryBytes.add(Math.toIntExact(counters.journalBytes - journalBytes));
-    }
-
-    private static MutationResult.Builder result(MutationOptions options, Reply.Accepted accepted) {
-        return MutationResult.newBuilder().setRequestId(options.getRequestId()).setEtag(accepted.etag());
-    }
-
-    private static Reply.EncodedResponse encoded(Reply.Accepted accepted, MutationResult.Builder result) {
-        Message.Builder response = accepted.response();
-        response.setField(response.getDescriptorForType().findFieldByName("result"), result.build());
-        return accepted.encode();
-    }
-
-    private CommandOutcome outcome(ByteString response) {
-        return CommandOutcome.newBuilder()
-                .setResponse(response)
-                .setRevision(counters.revision)
-                .build();
+        heldBytes += entryBytes.getLast();
     }
 
     private CommandOutcome rejected(ErrorDetail error) {
-        return CommandOutcome.newBuilder()
-                .setRejection(error)
-                .setRevision(counters.revision)
-                .build();
-    }
-
-    /** The stored outcome; its response is marked as a repetition. */
-    private static CommandOutcome replayed(CommandHandler<?> handler, CommandOutcome outcome) {
-        if (outcome.hasRejection()) {
-            return outcome;
-        }
-        Message response = Bytes.parse(
-                handler.responsePrototype().getParserForType(),
-                outcome.getResponse().toByteArray());
-        var field = response.getDescriptorForType().findFieldByName("result");
-        MutationResult result = ((MutationResult) response.getField(field))
-                .toBuilder().setReplayed(true).build();
-        if (result.getChanged()) {
-            // The mutation may have been made in another region, under a revision of that one.
-            result = result.toBuilder().setRevision(outcome.getRevision()).build();
-        }
-        Message repeated = response.toBuilder().setField(field, result).build();
-        return outcome.toBuilder()
-                .setResponse(UnsafeByteOperations.unsafeWrap(Bytes.of(repeated)))
-                .build();
+        return Outcomes.rejected(error, counters);
     }
 }

@@ -53,8 +53,14 @@ public final class FeatureLevel {
     /** A journal row does not repeat the part of a record that a change left as it was. */
     public static final int PACKED_JOURNAL = 3;
 
-    /** The highest level that this version supports. Levels 1 and 2 are released and must not change. */
-    public static final int NEWEST = 3;
+    /** Commands and log entries have a budget. Stored outcomes refer to large records, and are charged to principals. */
+    public static final int BUDGET = 4;
+
+    /** Once the limit on a kind of record is reached, each principal can still create a few from a reserve. */
+    public static final int RESERVES = 4;
+
+    /** The highest level that this version supports. Levels 1 to 3 are released and must not change. */
+    public static final int NEWEST = 4;
 
     private FeatureLevel() {}
 

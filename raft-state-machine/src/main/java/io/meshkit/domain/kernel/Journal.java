@@ -12,6 +12,8 @@ import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ChangeOrigin;
+import io.meshkit.v1.MutationOptions;
 import java.io.IOException;
 import java.security.MessageDigest;
 import java.util.ArrayList;
@@ -35,6 +37,30 @@ public final class Journal {
     /** A writer for one log entry. Thread: one. */
     Journal() {}
 
+    /** Writes the entry of a command whose changes were just kept, in the log entry with that index. */
+    AuditEntry append(
+            Overlay overlay, CommandContext context, String verb, @Nullable ChangeOrigin origin, long logIndex) {
+        MutationOptions options = context.options();
+        AuditEntry head = AuditEntry.newBuilder()
+                .setRevision(context.counters().revision)
+                .setTime(context.time())
+                .setActor(context.principal())
+                .setVerb(verb)
+                .setReason(options.getReason())
+                .setChangeTicket(options.getChangeTicket())
+                .setRequestId(options.getRequestId())
+                .build();
+        AuditEntry.Builder tail = AuditEntry.newBuilder()
+                .setTerm(context.term())
+                .setLogIndex(logIndex)
+                .setCredential(context.caller().proof())
+                .addAllDenied(context.denials());
+        if (origin != null) {
+            tail.setOrigin(origin);
+        }
+        return append(overlay, context.counters(), head, context.encodedChanges(), tail.build());
+    }
+
     /**
      * Writes the entry with its hash and its indexes under its revision, and advances the hash chain.
      *
@@ -42,7 +68,7 @@ public final class Journal {
      * @param changes in order
      * @param tail    the fields after the changes, except the hash
      */
-    AuditEntry append(
+    private AuditEntry append(
             Overlay overlay, StateCounters counters, AuditEntry head, List<EncodedChange> changes, AuditEntry tail) {
         List<JournalRows.Repeat> repeats = new ArrayList<>();
         boolean packs = counters.featureLevel >= FeatureLevel.PACKED_JOURNAL;
@@ -108,7 +134,7 @@ public final class Journal {
         return bytes - HASH_FIELD_BYTES;
     }
 
-    /** The entry of the revision, or null if it does not exist or is no longer kept. */
+    /** The entry of the revision, or null if it does not exist or is no longer kept. Its documents are not parsed. */
     public static @Nullable AuditEntry get(StoreView view, long revision) {
         byte[] row = view.get(Tables.JOURNAL, RowKeys.journal(revision));
         return row == null ? null : JournalRows.parse(row);

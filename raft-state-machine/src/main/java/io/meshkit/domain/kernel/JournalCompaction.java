@@ -2,7 +2,7 @@ package io.meshkit.domain.kernel;
 
 import io.meshkit.domain.records.ConfigHistory;
 import io.meshkit.domain.records.ShardKind;
-import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
@@ -42,13 +42,16 @@ final class JournalCompaction {
                 byte[] row = JournalRows.whole(cursor.value());
                 rows++;
                 bytes += row.length;
-                removed.add(Bytes.parse(AuditEntry.parser(), row));
+                removed.add(EncodedDocuments.entry(row));
             }
         }
         if (removed.isEmpty()) {
             return;
         }
-        removed.forEach(entry -> remove(overlay, entry));
+        for (AuditEntry entry : removed) {
+            Dedupe.detach(overlay, entry, counters.featureLevel);
+            remove(overlay, entry);
+        }
         if (counters.featureLevel >= FeatureLevel.CONFIG_FILES) {
             ConfigHistory.keep(overlay, removed);
         }
@@ -59,7 +62,6 @@ final class JournalCompaction {
     }
 
     private static void remove(Overlay overlay, AuditEntry entry) {
-        Dedupe.detach(overlay, entry);
         overlay.delete(Tables.JOURNAL, RowKeys.journal(entry.getRevision()));
         RowKeys.auditIndex(entry).forEach(key -> overlay.delete(Tables.INDEX, key));
         for (RecordChange change : entry.getChangesList()) {

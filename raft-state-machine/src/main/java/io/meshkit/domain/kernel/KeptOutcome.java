@@ -9,6 +9,7 @@ import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.RecordChange;
 import io.meshkit.v1.RegistryRecord;
+import java.util.List;
 
 /**
  * The part of a command's outcome that is stored for possible retries.
@@ -28,6 +29,18 @@ record KeptOutcome(CommandOutcome outcome, long recordRevision) {
 
     static KeptOutcome whole(CommandOutcome outcome) {
         return new KeptOutcome(outcome, 0);
+    }
+
+    /** The outcome of a command that has made these changes in that revision. */
+    static KeptOutcome of(Reply.EncodedResponse response, List<EncodedChange> changes, long revision) {
+        Reply.EncodedField first = response.first();
+        boolean isJournaled = first != null
+                && first.field().getNumber() == RECORD_FIELD
+                && changes.size() == 1
+                && changes.getFirst().endsWith(first.content());
+        return isJournaled
+                ? new KeptOutcome(Outcomes.of(response.others(), revision), revision)
+                : whole(Outcomes.of(response.whole(), revision));
     }
 
     /**
@@ -51,8 +64,13 @@ record KeptOutcome(CommandOutcome outcome, long recordRevision) {
             throw new IllegalStateException(
                     "an outcome refers to the only change of revision " + recordRevision + ", which there is not");
         }
-        RecordChange change = entry.getChanges(0);
-        RegistryRecord record = change.hasAfter() ? change.getAfter() : change.getBefore();
+        RegistryRecord record = recordOf(entry);
         return (Message) record.getField(record.getOneofFieldDescriptor(KIND));
+    }
+
+    /** The record that the entry's only change wrote or removed. */
+    static RegistryRecord recordOf(AuditEntry entry) {
+        RecordChange change = entry.getChanges(0);
+        return change.hasAfter() ? change.getAfter() : change.getBefore();
     }
 }

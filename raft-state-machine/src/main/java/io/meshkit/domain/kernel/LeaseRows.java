@@ -68,7 +68,7 @@ public final class LeaseRows {
     /** Why the command cannot grant another lease, or null. */
     public static @Nullable ErrorDetail full(CommandContext context) {
         long max = context.limits().leasesMax();
-        return context.leases() < max
+        return context.hasRoom(COUNTED_AS, max)
                 ? null
                 : Errors.of(
                         ErrorCode.LIMIT_EXCEEDED,

@@ -3,7 +3,6 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
-import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
@@ -131,6 +130,11 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
     }
 
     @Override
+    public RecordRef<T> onlyRecord(Q request) {
+        return target.apply(request);
+    }
+
+    @Override
     public Reply decide(CommandContext context, Q request) {
         return switch (step(context, request)) {
             case Step.Refused(ErrorDetail error) -> new Reply.Rejected(error);
@@ -148,7 +152,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         RecordRef<T> ref = target.apply(request);
         MutationOptions options = Requests.options(request);
         byte[] row = context.view().get(Tables.RECORDS, ref.key());
-        T current = row == null ? null : Bytes.parse(kind.parser(), row);
+        T current = row == null ? null : kind.read(row);
         ErrorDetail forbidden = begin(context, request, ref, current);
         if (forbidden != null) {
             return new Step.Refused(forbidden);
@@ -163,7 +167,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         return switch (rule.decide(context, request, current)) {
             case Decision.Refuse<T>(ErrorDetail error) -> new Step.Refused(error);
             case Decision.Put<T>(T record, long failoverEpoch) ->
-                put(context, ref, current, row, record, failoverEpoch);
+                put(context, ref, current, row, kind.asRead(record), failoverEpoch);
             case Decision.Remove<T>() -> remove(context, ref, current, row);
         };
     }
@@ -197,7 +201,7 @@ public final class RecordHandler<Q extends Message, T extends Message> implement
         if (context.hasChanged(ref)) {
             return new Step.Refused(changesTwice(ref));
         }
-        if (current == null && context.count(kind) >= kind.countMax(context.limits())) {
+        if (current == null && !context.hasRoom(kind.name(), kind.countMax(context.limits()))) {
             return new Step.Refused(kind.limitReached(context));
         }
         ErrorDetail overQuota = current == null ? kind.overQuota(context, ref) : null;

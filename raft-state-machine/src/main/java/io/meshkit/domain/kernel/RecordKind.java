@@ -136,7 +136,17 @@ public interface RecordKind<T extends Message> {
         return "";
     }
 
-    /** The record, or null. */
+    /** The record of a row, without parsing the content that the registry only passes on ({@link EncodedDocuments}). */
+    default T read(byte[] row) {
+        return Bytes.parse(parser(), row);
+    }
+
+    /** The record in the form that {@link #read} returns. */
+    default T asRead(T record) {
+        return record;
+    }
+
+    /** The record, parsed completely, or null. */
     default @Nullable T get(StoreView view, RecordRef<T> ref) {
         byte[] row = view.get(Tables.RECORDS, ref.key());
         return row == null ? null : Bytes.parse(parser(), row);

@@ -12,6 +12,19 @@ import org.jspecify.annotations.Nullable;
 final class Requirements {
     private Requirements() {}
 
+    /** Checks policies last: nobody should approve what would fail anyway. Without changes, none apply. */
+    static Reply enforce(CommandContext context, Reply reply) {
+        if (reply instanceof Reply.Rejected) {
+            return reply;
+        }
+        ErrorDetail unmet = refusal(context.requirements());
+        if (unmet != null) {
+            return new Reply.Rejected(unmet);
+        }
+        context.checks().policies().use(context.checks().askedBy(), context);
+        return reply;
+    }
+
     /**
      * FORBIDDEN with everything that is missing, or null. The code is FORBIDDEN so that the attempt appears in the
      * audit history and the request id can be used again.

@@ -3,6 +3,7 @@ package io.meshkit.domain.kernel;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.outcomes.OutcomeAccount;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.Overlay;
@@ -63,13 +64,18 @@ public final class Restoration {
     public void clear(RecordKind<?> kind, List<Integer> indexes) {
         overlay.clear(KeyRange.tag(Tables.RECORDS, kind.tag()));
         indexes.forEach(tag -> overlay.clear(KeyRange.tag(Tables.INDEX, tag)));
-        counters.forget(kind.name());
+        forget(kind.name());
     }
 
     /** Ends all leases. */
     public void clearLeases() {
         overlay.clear(KeyRange.all(Tables.LEASES));
-        counters.forget(LeaseRows.COUNTED_AS);
+        forget(LeaseRows.COUNTED_AS);
+    }
+
+    private void forget(String kind) {
+        counters.forget(kind);
+        new Reserves(overlay, counters, context.caller()).clear(kind);
     }
 
     /** Removes the rows of the meta table whose keys begin with the prefix, and what depended on quotas with them. */
@@ -117,6 +123,7 @@ public final class Restoration {
         // Stored outcomes refer to the journal.
         overlay.clear(KeyRange.all(Tables.DEDUPE));
         overlay.clear(KeyRange.all(Tables.DEDUPE_EXPIRY));
+        overlay.clear(OutcomeAccount.rows());
         counters.dedupeSweptKey = ByteString.EMPTY;
         counters.revision = base - 1;
         counters.journalBytes = 0;

@@ -1,26 +1,55 @@
 package io.meshkit.domain.kernel;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.v1.LeaseRow;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** The changes of records that one command has staged, with their index rows and counts. Thread: one. */
+/** The changes of records and leases that one command has staged, with their index rows and counts. Thread: one. */
 final class StagedChanges {
     private final Overlay overlay;
     private final StateCounters counters;
     private final List<EncodedChange> changes = new ArrayList<>();
     private final TreeSet<byte[]> keys = new TreeSet<>(Arrays::compareUnsigned);
+    private final Reserves reserves;
+    private final Budget budget;
     private long bytes;
 
-    StagedChanges(Overlay overlay, StateCounters counters) {
+    StagedChanges(Overlay overlay, StateCounters counters, Caller caller, Budget budget) {
         this.overlay = overlay;
         this.counters = counters;
+        this.reserves = new Reserves(overlay, counters, caller);
+        this.budget = budget;
+    }
+
+    Reserves reserves() {
+        return reserves;
+    }
+
+    void putLease(LeaseRow lease, DomainLimits limits) {
+        byte[] key = LeaseRows.key(lease.getId());
+        if (overlay.get(Tables.LEASES, key) == null) {
+            counters.add(LeaseRows.COUNTED_AS, 1);
+            reserves.created(LeaseRows.COUNTED_AS, key, limits.leasesMax());
+        }
+        overlay.put(Tables.LEASES, key, Bytes.of(lease));
+    }
+
+    void endLease(long id) {
+        byte[] key = LeaseRows.key(id);
+        if (overlay.get(Tables.LEASES, key) != null) {
+            counters.add(LeaseRows.COUNTED_AS, -1);
+            reserves.removed(LeaseRows.COUNTED_AS, key);
+            overlay.delete(Tables.LEASES, key);
+        }
     }
 
     /** Begins the change of a record, which may happen only once in a command. */
@@ -30,7 +59,9 @@ final class StagedChanges {
         }
     }
 
-    <T extends Message> void updateIndexesAndCount(RecordKind<T> kind, @Nullable T before, @Nullable T after) {
+    <T extends Message> void updateIndexesAndCount(
+            RecordRef<T> ref, @Nullable T before, @Nullable T after, DomainLimits limits) {
+        RecordKind<T> kind = ref.kind();
         TreeSet<byte[]> stale = new TreeSet<>(Arrays::compareUnsigned);
         if (before != null) {
             stale.addAll(kind.indexKeys(before, counters.featureLevel));
@@ -43,14 +74,19 @@ final class StagedChanges {
             }
         }
         stale.forEach(key -> overlay.delete(Tables.INDEX, key));
-        if ((before == null) != (after == null)) {
-            counters.add(kind.name(), before == null ? 1 : -1);
+        if (before == null) {
+            counters.add(kind.name(), 1);
+            reserves.created(kind.name(), ref.key(), kind.countMax(limits));
+        } else if (after == null) {
+            counters.add(kind.name(), -1);
+            reserves.removed(kind.name(), ref.key());
         }
     }
 
     void add(EncodedChange change) {
         changes.add(change);
         bytes += change.size();
+        budget.changed(change.size());
     }
 
     boolean contains(RecordRef<?> ref) {

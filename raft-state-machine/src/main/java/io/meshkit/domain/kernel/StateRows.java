@@ -9,6 +9,7 @@ import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.PartialEntryRow;
 import io.meshkit.v1.RegistryCounters;
 import io.meshkit.v1.StateRow;
 import java.nio.ByteBuffer;
@@ -22,6 +23,8 @@ public final class StateRows {
 
     static final byte[] STATE_KEY = "state".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] POSITION_KEY = "position".getBytes(StandardCharsets.US_ASCII);
+
+    private static final byte[] PARTIAL_KEY = "partial-entry".getBytes(StandardCharsets.US_ASCII);
 
     private StateRows() {}
 
@@ -100,6 +103,31 @@ public final class StateRows {
 
     public static void putState(WriteBatch batch, StateRow state) {
         batch.put(Tables.META, STATE_KEY, Bytes.of(state));
+    }
+
+    /** The number of commands of the log entry that earlier writes have applied; 0 unless it is applied in parts. */
+    public static int commandsApplied(StoreView view, long index) {
+        byte[] row = index == 0 ? null : view.get(Tables.META, PARTIAL_KEY);
+        if (row == null) {
+            return 0;
+        }
+        PartialEntryRow partial = Bytes.parse(PartialEntryRow.parser(), row);
+        return partial.getIndex() == index ? partial.getCommands() : 0;
+    }
+
+    /** @param commands 0 once the entry is complete */
+    static void putCommandsApplied(Overlay overlay, long index, int commands) {
+        if (commands == 0) {
+            overlay.delete(Tables.META, PARTIAL_KEY);
+        } else {
+            overlay.put(
+                    Tables.META,
+                    PARTIAL_KEY,
+                    Bytes.of(PartialEntryRow.newBuilder()
+                            .setIndex(index)
+                            .setCommands(commands)
+                            .build()));
+        }
     }
 
     /** {term, index} of the last applied entry. */

@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
@@ -50,6 +51,11 @@ final class CampaignHandler implements CommandHandler<CampaignRequest> {
     @Override
     public boolean isNarrowable() {
         return true;
+    }
+
+    @Override
+    public RecordRef<?> onlyRecord(CampaignRequest request) {
+        return scope.onlyRecord(request);
     }
 
     @Override

@@ -5,14 +5,17 @@ import static io.meshkit.domain.records.PeerKind.PEER;
 import static io.meshkit.domain.records.WorkerKind.WORKER;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.LeaseRows;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.leadership.Elections;
 import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
@@ -33,6 +36,7 @@ import java.util.TreeSet;
  *
  * <p>Refused as a whole in an entry of another term: a leader that lost and regained leadership must not act on what
  * it knew before. A change that no longer matches its lease is ignored and does not affect the others.
+ * So are the last changes if the records are very large; the leader then proposes them again.
  */
 public final class SettleLeasesHandler implements CommandHandler<SettleLeasesRequest> {
     @Override
@@ -69,14 +73,33 @@ public final class SettleLeasesHandler implements CommandHandler<SettleLeasesReq
         }
         SettleLeasesResponse.Builder response = SettleLeasesResponse.newBuilder();
         TreeMap<String, TreeSet<Long>> outOfScope = new TreeMap<>();
+        long recordBytes = 0;
         for (LeaseStep step : request.getStepsList()) {
-            response.addApplied(step(context, step, outOfScope));
+            boolean hasRoom = recordBytes <= Budget.STEPS_BYTES_MAX;
+            long bytes = hasRoom ? recordBytes(context, step) : 0;
+            boolean applied = hasRoom && step(context, step, outOfScope);
+            recordBytes += applied ? bytes : 0;
+            response.addApplied(applied);
         }
         outOfScope.forEach((name, leases) -> {
             Leadership scope = stored(context, LEADERSHIP, LEADERSHIP.ref(name));
             context.change(LEADERSHIP.ref(name), scope, Elections.without(context, scope, leases));
         });
         return new Reply.Accepted(response, "", context.nextRevision() - 1);
+    }
+
+    /** About what the step adds to the journal: the record of its lease, before and after. */
+    private static long recordBytes(CommandContext context, LeaseStep step) {
+        if (context.featureLevel() < FeatureLevel.BUDGET || step.getKind() == LeaseStep.Kind.CHECKPOINT) {
+            return 0;
+        }
+        LeaseRow lease = LeaseRows.get(context.view(), step.getLeaseId());
+        if (lease == null) {
+            return 0;
+        }
+        RecordRef<?> ref = RecordKinds.ref(RecordKinds.ofName(lease.getKind()), lease.getName());
+        byte[] row = context.view().get(Tables.RECORDS, ref.key());
+        return row == null ? 0 : 2L * row.length;
     }
 
     private static boolean step(CommandContext context, LeaseStep step, TreeMap<String, TreeSet<Long>> outOfScope) {

@@ -1,23 +1,23 @@
 package io.meshkit.domain.query;
 
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.EncodedRows;
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.KeptRevisions;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.rows.Bytes;
-import io.meshkit.domain.rows.JournalRows;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
-import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
-import io.meshkit.storage.Table;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.AuditOutcome;
 import io.meshkit.v1.CountAuditRequest;
@@ -43,10 +43,10 @@ public final class AuditQueries {
     public static List<QueryHandler<?>> all() {
         return List.of(
                 new QueryHandler<>(GetAuditEntryRequest.getDefaultInstance(), AuditQueries::get),
-                new QueryHandler<>(
+                QueryHandler.ofJournal(
                         ListAuditRequest.getDefaultInstance(),
                         (view, request, check) -> list(view, request, request, UnaryOperator.identity(), check)),
-                new QueryHandler<>(
+                QueryHandler.ofJournal(
                         ListAuditHeadsRequest.getDefaultInstance(),
                         (view, request, check) -> list(
                                 view,
@@ -77,7 +77,21 @@ public final class AuditQueries {
         return entry == null
                 ? new QueryResult.Refused(Errors.notFound("audit entry", Long.toString(revision)))
                 : new QueryResult.Answered(
-                        GetAuditEntryResponse.newBuilder().setEntry(entry).build());
+                        GetAuditEntryResponse.getDefaultInstance(),
+                        encoded(GetAuditEntryResponse.getDescriptor(), "entry", List.of(entry)));
+    }
+
+    private static EncodedRows encoded(Descriptor response, String field, List<AuditEntry> entries) {
+        return new EncodedRows(
+                response.findFieldByName(field),
+                entries.stream()
+                        .map(entry -> new EncodedRows.Row(RowKeys.journal(entry.getRevision()), Bytes.of(entry)))
+                        .toList());
+    }
+
+    private static int pageBytes(AuditEntry entry) {
+        return Math.toIntExact(
+                entry.getSerializedSize() + EncodedDocuments.values(entry) * EncodedDocuments.VALUE_BYTES);
     }
 
     /** The entry without the content of the records. */
@@ -102,14 +116,11 @@ public final class AuditQueries {
         if (!check.isClean()) {
             return Gets.refused(check);
         }
-        Pages.Page<AuditEntry> page = pages.read(view, (key, value) -> {
-            AuditEntry entry = read(view, range.table(), key, value);
-            return matches(request, entry) ? shown.apply(entry) : null;
-        });
-        return new QueryResult.Answered(ListAuditResponse.newBuilder()
-                .addAllEntries(page.items())
-                .setNextCursor(page.nextCursor())
-                .build());
+        Pages.Page<AuditEntry> page = pages.readJournal(
+                view, entry -> matches(request, entry) ? shown.apply(entry) : null, AuditQueries::pageBytes);
+        return new QueryResult.Answered(
+                ListAuditResponse.newBuilder().setNextCursor(page.nextCursor()).build(),
+                encoded(ListAuditResponse.getDescriptor(), "entries", page.items()));
     }
 
     private static QueryResult count(StoreView view, CountAuditRequest request, Check check) {
@@ -161,18 +172,6 @@ public final class AuditQueries {
                 RowKeys.withRevision(prefix, from),
                 RowKeys.withRevision(prefix, to),
                 request.getDescending());
-    }
-
-    private static AuditEntry read(StoreView view, Table table, byte[] key, byte[] value) {
-        if (table.equals(Tables.JOURNAL)) {
-            return JournalRows.parse(value);
-        }
-        long revision = RowKeys.revisionOf(key);
-        AuditEntry entry = Journal.get(view, revision);
-        if (entry == null) {
-            throw new StorageException("an index leads to the missing audit entry " + revision);
-        }
-        return entry;
     }
 
     private static boolean matches(ListAuditRequest request, AuditEntry entry) {

@@ -43,10 +43,12 @@ final class AuditTimes {
         check.that(holds, field, field + " is no time from 1970 to 9999", "for example 2027-01-31T12:00:00Z");
     }
 
-    /** The revisions in the time range of the request. */
+    /** The revisions in the time range of the request, up to the view's own. */
     static Revisions revisions(StoreView view, ListAuditRequest request) {
         long from = request.hasSince() ? firstAtOrAfter(view, request.getSince()) : 0;
-        long to = request.hasUntil() ? firstAtOrAfter(view, request.getUntil()) : Long.MAX_VALUE;
+        long to = request.hasUntil()
+                ? firstAtOrAfter(view, request.getUntil())
+                : StateRows.read(view).getRevision() + 1;
         return new Revisions(from, to);
     }
 

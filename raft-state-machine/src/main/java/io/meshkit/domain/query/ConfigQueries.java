@@ -3,8 +3,11 @@ package io.meshkit.domain.query;
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.EncodedRows;
 import io.meshkit.domain.QueryResult;
+import io.meshkit.domain.kernel.Etags;
 import io.meshkit.domain.records.ConfigHistory;
+import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
@@ -69,7 +72,13 @@ public final class ConfigQueries {
                     "list the revisions with: omnirelay mesh config history " + request.getName()));
         }
         return new QueryResult.Answered(
-                GetConfigVersionResponse.newBuilder().setConfig(config).build());
+                GetConfigVersionResponse.newBuilder()
+                        .setEtag(Etags.of(config.getMeta()))
+                        .build(),
+                new EncodedRows(
+                        GetConfigVersionResponse.getDescriptor().findFieldByName("config"),
+                        List.of(new EncodedRows.Row(
+                                CONFIG.ref(request.getName()).key(), Bytes.of(config)))));
     }
 
     private static QueryResult get(StoreView view, GetConfigRequest request, Check check) {

@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
@@ -70,7 +71,7 @@ public final class HistoricalView {
                 if (bytes > bytesMax) {
                     return new Seen.Gone(gone(state, revision));
                 }
-                undo(past, Bytes.parse(AuditEntry.parser(), row), FeatureLevel.of(state));
+                undo(past, EncodedDocuments.entry(row), FeatureLevel.of(state));
             }
         }
         StateRows.putRevision(past, state, revision);
@@ -106,6 +107,16 @@ public final class HistoricalView {
             }
         }
         return new Seen.View(past);
+    }
+
+    /** Shows only the revision as it was. The caller may read the journal and the histories up to that revision. */
+    static Seen journalAt(StoreView view, long revision) {
+        StateRow state = StateRows.read(view);
+        Seen immediate = withoutUndoing(view, state, revision, Integer.MAX_VALUE);
+        return immediate == null
+                ? new Seen.View(StateRows.knowing(
+                        view, state.toBuilder().setRevision(revision).build()))
+                : immediate;
     }
 
     /** The answer if it needs no journal, or null. */
@@ -166,9 +177,9 @@ public final class HistoricalView {
     private static <T extends Message> void restore(
             Overlay past, RecordKind<T> kind, RecordChange change, int featureLevel) {
         T changed = record(change.hasBefore() ? change.getBefore() : change.getAfter());
-        T stored = kind.get(past, kind.refOf(changed));
+        byte[] stored = past.get(Tables.RECORDS, kind.refOf(changed).key());
         if (stored != null) {
-            remove(past, kind, stored, featureLevel);
+            remove(past, kind, kind.read(stored), featureLevel);
         }
         if (change.hasBefore()) {
             put(past, kind, changed, featureLevel);

@@ -3,7 +3,6 @@ package io.meshkit.domain.query;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.records.RecordKinds;
-import io.meshkit.domain.rows.Bytes;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
@@ -25,9 +24,13 @@ public final class InitialState {
     /** The most rows read for one piece. */
     public static final int PIECE_ROWS = 5_000;
 
+    /** The most bytes read for one piece, apart from its last row. */
+    private static final int PIECE_READ_BYTES = 16 << 20;
+
     private InitialState() {}
 
     /**
+     * @param records with documents in encoded form ({@link EncodedDocuments})
      * @param lastKey the next piece begins after this key
      * @param more    whether there is a next piece
      */
@@ -55,6 +58,7 @@ public final class InitialState {
         private byte[] last;
         private int rows;
         private long bytes;
+        private long readBytes;
 
         Reading(WatchFilter filter, byte[] after) {
             this.filter = filter;
@@ -96,12 +100,13 @@ public final class InitialState {
         }
 
         private <T extends Message> boolean add(RecordKind<T> kind, byte[] key, byte[] row) {
-            if (rows == PIECE_ROWS || bytes >= PIECE_BYTES) {
+            if (rows == PIECE_ROWS || bytes >= PIECE_BYTES || readBytes >= PIECE_READ_BYTES) {
                 return false;
             }
             rows++;
+            readBytes += row.length;
             last = key;
-            T record = Bytes.parse(kind.parser(), row);
+            T record = kind.read(row);
             RegistryRecord wrapped = kind.wrap(record);
             if (filter.matches(kind.name(), kind.refOf(record).name(), wrapped)) {
                 records.add(wrapped);

@@ -4,8 +4,12 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rows.JournalRows;
+import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Rows;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.rows.Tokens;
@@ -16,16 +20,20 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
+import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PageRequest;
 import java.security.MessageDigest;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -35,15 +43,23 @@ import org.jspecify.annotations.Nullable;
  * <p>A cursor contains the key of the last row, and is sealed with the revision that the list shows and a hash of the
  * request ({@link Tokens}). So it cannot continue another list, and all pages show the same revision ({@link HistoricalView}).
  * The last page may be empty: a page does not check whether any later row matches, because that could mean reading to
- * the end of the table.
+ * the end of the table. Any page may be short or empty if it has read too many rows that do not match.
  */
 final class Pages {
+    /** How much of the journal one page reads before it ends, even if it has found nothing. */
+    static final long JOURNAL_READ_BYTES_MAX = 32 << 20;
+
+    /** The same for records. A million ordinary ones fit. */
+    static final long RECORD_READ_BYTES_MAX = 512 << 20;
+
     private final Range range;
     private final byte @Nullable [] after;
     private final int size;
     private final byte[] listHash;
     private final Tokens tokens;
     private final Check check;
+    private long readBytes;
+    private byte @Nullable [] lastRead;
 
     /** @param after key of the previous page's last row; null for the first page */
     private Pages(Range range, byte @Nullable [] after, int size, byte[] listHash, Tokens tokens, Check check) {
@@ -147,30 +163,63 @@ final class Pages {
         return read(view, reader, Message::getSerializedSize);
     }
 
+    /** Reads a page of a list whose rows are journal entries, or lead to them. */
+    <T> Page<T> readJournal(StoreView view, Function<AuditEntry, @Nullable T> reader, ToIntFunction<T> bytesOf) {
+        RowReader<T> ofRow = (key, value) -> {
+            long revision = RowKeys.revisionOf(key);
+            byte[] row =
+                    range.table().equals(Tables.JOURNAL) ? value : view.get(Tables.JOURNAL, RowKeys.journal(revision));
+            if (row == null) {
+                throw new StorageException("an index leads to the missing audit entry " + revision);
+            }
+            byte[] whole = JournalRows.whole(row);
+            alsoRead(whole.length - value.length);
+            return reader.apply(EncodedDocuments.entry(whole));
+        };
+        return read(view, ofRow, bytesOf, JOURNAL_READ_BYTES_MAX);
+    }
+
+    /** Counts bytes that a reader has read in addition to the row that it was given. */
+    void alsoRead(long bytes) {
+        readBytes += bytes;
+    }
+
+    /** The revision after which the next page of {@link #readJournal} begins. Only for a page that has a cursor. */
+    long lastRevision() {
+        return RowKeys.revisionOf(Objects.requireNonNull(lastRead));
+    }
+
     private <T> Page<T> read(StoreView view, RowReader<T> reader, ToIntFunction<T> bytesOf) {
+        return read(view, reader, bytesOf, RECORD_READ_BYTES_MAX);
+    }
+
+    private <T> Page<T> read(StoreView view, RowReader<T> reader, ToIntFunction<T> bytesOf, long readBytesMax) {
         long revision = StateRows.read(view).getRevision();
         List<T> items = new ArrayList<>();
         long bytes = 0;
-        byte[] last = null;
         try (Cursor cursor = (after == null ? range : range.after(after)).scan(view)) {
             while (cursor.next()) {
-                if (items.size() == size && last != null) {
-                    return new Page<>(items, cursor(revision, last));
+                if (lastRead != null && (items.size() == size || readBytes >= readBytesMax)) {
+                    return new Page<>(items, cursor(revision, lastRead));
                 }
                 byte[] key = cursor.key();
-                T item = reader.read(key, cursor.value());
-                if (item == null) {
-                    continue;
+                T item = reader.read(key, counted(cursor.value()));
+                if (item != null) {
+                    bytes += bytesOf.applyAsInt(item);
+                    if (lastRead != null && !items.isEmpty() && bytes > DomainLimits.PAGE_BYTES_MAX) {
+                        return new Page<>(items, cursor(revision, lastRead));
+                    }
+                    items.add(item);
                 }
-                bytes += bytesOf.applyAsInt(item);
-                if (last != null && bytes > DomainLimits.PAGE_BYTES_MAX) {
-                    return new Page<>(items, cursor(revision, last));
-                }
-                items.add(item);
-                last = key;
+                lastRead = key;
             }
         }
         return new Page<>(items, "");
+    }
+
+    private byte[] counted(byte[] row) {
+        alsoRead(Budget.ROW_BYTES + row.length);
+        return row;
     }
 
     <T extends Message> Page<T> read(StoreView view, RowReader<T> reader, Sorting<T> sorting) {
@@ -227,16 +276,17 @@ final class Pages {
         try (Cursor cursor = range.scan(view)) {
             while (cursor.next()) {
                 rows++;
-                if (rows > DomainLimits.SORTED_ROWS_MAX) {
+                if (rows > DomainLimits.SORTED_ROWS_MAX || readBytes > RECORD_READ_BYTES_MAX) {
                     check.fail(
                             ErrorCode.LIMIT_EXCEEDED,
                             "orderBy",
-                            "the list has more than " + DomainLimits.SORTED_ROWS_MAX + " rows to sort",
+                            "the list has more than " + DomainLimits.SORTED_ROWS_MAX + " rows or "
+                                    + (RECORD_READ_BYTES_MAX >> 20) + " MiB to sort",
                             "narrow it to a namespace, an owner or a cluster, or list by key");
                     return List.of();
                 }
                 byte[] key = cursor.key();
-                T item = reader.read(key, cursor.value());
+                T item = reader.read(key, counted(cursor.value()));
                 if (item == null) {
                     continue;
                 }

@@ -14,7 +14,16 @@ import java.util.OptionalLong;
  * @param request the RPC's empty request message
  * @param <Q>     the RPC's request message
  */
-public record QueryHandler<Q extends Message>(Q request, Answer<Q> answer) {
+public record QueryHandler<Q extends Message>(Q request, Answer<Q> answer, boolean readsJournal) {
+    public QueryHandler(Q request, Answer<Q> answer) {
+        this(request, answer, false);
+    }
+
+    /** A list of journal entries. They never change, so its later pages need not undo newer revisions. */
+    static <Q extends Message> QueryHandler<Q> ofJournal(Q request, Answer<Q> answer) {
+        return new QueryHandler<>(request, answer, true);
+    }
+
     /** Answers from the view. */
     public interface Answer<Q extends Message> {
         /** @param check collects errors in the request; if there are any, the returned result is ignored */
@@ -29,7 +38,10 @@ public record QueryHandler<Q extends Message>(Q request, Answer<Q> answer) {
         if (revision.isEmpty()) {
             return answer(view, typed);
         }
-        return switch (HistoricalView.at(view, revision.getAsLong())) {
+        HistoricalView.Seen seen = readsJournal
+                ? HistoricalView.journalAt(view, revision.getAsLong())
+                : HistoricalView.at(view, revision.getAsLong());
+        return switch (seen) {
             case HistoricalView.Seen.View(StoreView past) -> answer(past, typed);
             case HistoricalView.Seen.Gone(ErrorDetail error) -> new QueryResult.Refused(error);
             case HistoricalView.Seen.Ahead(long ahead) -> new QueryResult.Ahead(ahead);

@@ -6,7 +6,8 @@ import io.meshkit.domain.EncodedRows;
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
-import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.storage.StoreView;
@@ -40,8 +41,14 @@ record RecordList<T extends Message>(
             byte[] key,
             byte[] row,
             @Nullable T parsed) {
+        /** The values of a document count too, because the caller or the JSON printer has to parse them. */
+        int pageBytes() {
+            long values = kind.tag() == RowKeys.CONFIG ? EncodedDocuments.values(row) : 0;
+            return Math.toIntExact(row.length + values * EncodedDocuments.VALUE_BYTES);
+        }
+
         T record() {
-            return parsed == null ? Bytes.parse(kind.parser(), row) : parsed;
+            return parsed == null ? kind.read(row) : parsed;
         }
     }
 
@@ -57,10 +64,7 @@ record RecordList<T extends Message>(
             return Gets.refused(check);
         }
         Pages.Page<Stored<T>> read = pages.read(
-                view,
-                (key, value) -> matching(view, key, value),
-                stored -> stored.row().length,
-                sorting.of(Stored::record));
+                view, (key, value) -> matching(view, pages, key, value), Stored::pageBytes, sorting.of(Stored::record));
         EncodedRows rows = new EncodedRows(
                 records(response),
                 read.items().stream()
@@ -75,18 +79,19 @@ record RecordList<T extends Message>(
         throw new IllegalStateException("records lead to nothing");
     }
 
-    private @Nullable Stored<T> matching(StoreView view, byte[] key, byte[] value) {
+    private @Nullable Stored<T> matching(StoreView view, Pages pages, byte[] key, byte[] value) {
         byte[] recordKey = key;
         byte[] row = value;
         if (range.table() != Tables.RECORDS) {
             RecordRef<T> ref = named.apply(key);
             recordKey = ref.key();
             row = Gets.indexedRow(view, ref);
+            pages.alsoRead(row.length);
         }
         if (filter == Filters.all() && sorting.isByKey()) {
             return new Stored<>(kind, recordKey, row, null);
         }
-        T record = Bytes.parse(kind.parser(), row);
+        T record = kind.read(row);
         return filter.test(record) ? new Stored<>(kind, recordKey, row, record) : null;
     }
 

@@ -1,12 +1,12 @@
 package io.meshkit.domain.query;
 
+import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.ShardKind;
 import io.meshkit.domain.rows.Bytes;
-import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
@@ -29,7 +29,7 @@ public final class ShardDiffs {
     private ShardDiffs() {}
 
     public static List<QueryHandler<?>> all() {
-        return List.of(new QueryHandler<>(DiffShardsRequest.getDefaultInstance(), ShardDiffs::diff));
+        return List.of(QueryHandler.ofJournal(DiffShardsRequest.getDefaultInstance(), ShardDiffs::diff));
     }
 
     /** The page size counts revisions: all changes of a revision are on the same page. */
@@ -65,15 +65,12 @@ public final class ShardDiffs {
             return Gets.refused(check);
         }
         Pages.Page<DiffShardsResponse> page =
-                pages.read(view, (key, value) -> ofRevision(view, filter, JournalRows.parse(value)));
+                pages.readJournal(view, entry -> ofRevision(view, filter, entry), Message::getSerializedSize);
         DiffShardsResponse.Builder response = DiffShardsResponse.newBuilder().setNextCursor(page.nextCursor());
         page.items().forEach(item -> response.addAllDiffs(item.getDiffsList()));
-        return new QueryResult.Answered(response.setLastPosition(
-                        page.nextCursor().isEmpty()
-                                ? to
-                                : response.getDiffs(response.getDiffsCount() - 1)
-                                        .getPosition())
-                .build());
+        return new QueryResult.Answered(
+                response.setLastPosition(page.nextCursor().isEmpty() ? to : pages.lastRevision())
+                        .build());
     }
 
     private static ListShardsRequest filterOf(DiffShardsRequest request) {

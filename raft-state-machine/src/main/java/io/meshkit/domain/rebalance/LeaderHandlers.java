@@ -5,8 +5,10 @@ import static io.meshkit.domain.records.RebalancePlanKind.REBALANCE_PLAN;
 import static io.meshkit.domain.records.ShardKind.SHARD;
 
 import com.google.protobuf.Message;
+import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.ownership.Holds;
 import io.meshkit.domain.ownership.Owners;
@@ -108,6 +110,10 @@ public final class LeaderHandlers {
         }
         Owners owners = new Owners(context.view(), request.getNamespace());
         for (MoveShardsRequest.Assignment assignment : request.getAssignmentsList()) {
+            if (context.featureLevel() >= FeatureLevel.BUDGET && context.changedBytes() > Budget.STEPS_BYTES_MAX) {
+                // The shards are very large. The leader proposes the other moves again.
+                break;
+            }
             var ref = SHARD.ref(request.getNamespace(), assignment.getShardId());
             Shard shard = SHARD.get(context.view(), ref);
             String owner = assignment.getOwnerNodeId();

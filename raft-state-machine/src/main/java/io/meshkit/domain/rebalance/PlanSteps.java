@@ -2,6 +2,8 @@ package io.meshkit.domain.rebalance;
 
 import static io.meshkit.domain.records.ShardKind.SHARD;
 
+import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.ownership.Holds;
@@ -40,6 +42,7 @@ final class PlanSteps {
     private final TreeMap<String, Integer> counts = new TreeMap<>();
 
     private int moving;
+    private long changedBytes;
     /** When a move that has begun will have taken too long, Unix ms. */
     private long nextTimeoutMs = Long.MAX_VALUE;
 
@@ -130,7 +133,7 @@ final class PlanSteps {
             return ended(move, RebalanceMove.State.DONE, "");
         }
         long timeoutMs = Times.unixMs(move.getStartedAt()) + policy.moveTimeoutMs();
-        if (nowMs >= timeoutMs) {
+        if (nowMs >= timeoutMs && !hasChangedEnough()) {
             return holder.equals(move.getFromNodeId())
                     ? takeBack(move, ref, shard)
                     : ended(
@@ -223,6 +226,7 @@ final class PlanSteps {
 
     private void give(RecordRef<Shard> ref, Shard shard, String owner) {
         changed.add(shard.getShardId());
+        changedBytes += 2L * shard.getSerializedSize();
         counts.computeIfPresent(shard.getOwnerNodeId(), (id, count) -> count - 1);
         counts.computeIfPresent(owner, (id, count) -> count + 1);
         changes.add(new Change(
@@ -239,8 +243,14 @@ final class PlanSteps {
                 shard.getOwnerEpoch(), StateRows.read(view).getEpochBase());
     }
 
+    /** If the shards are very large, the remaining moves are left to the next steps. */
+    private boolean hasChangedEnough() {
+        return changedBytes > Budget.STEPS_BYTES_MAX && FeatureLevel.of(StateRows.read(view)) >= FeatureLevel.BUDGET;
+    }
+
     private boolean hasRoom(RebalanceMove move) {
-        return moving < policy.inFlightMax()
+        return !hasChangedEnough()
+                && moving < policy.inFlightMax()
                 && inFlight.getOrDefault(move.getFromNodeId(), 0) < policy.inFlightPerNodeMax()
                 && inFlight.getOrDefault(move.getToNodeId(), 0) < policy.inFlightPerNodeMax();
     }

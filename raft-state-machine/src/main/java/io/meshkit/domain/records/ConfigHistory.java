@@ -3,6 +3,7 @@ package io.meshkit.domain.records;
 import static io.meshkit.domain.records.ConfigKind.CONFIG;
 
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.JournalRows;
 import io.meshkit.domain.rows.Overlay;
 import io.meshkit.domain.rows.RowKeys;
@@ -38,15 +39,16 @@ public final class ConfigHistory {
 
     private ConfigHistory() {}
 
-    /** @param config null for a deletion */
+    /** @param config in encoded form ({@link EncodedDocuments}); null for a deletion */
     public record Version(ConfigVersion summary, @Nullable ConfigDocument config) {}
 
     /** The versions, newest first; empty if the document has neither a record nor a history. */
     public static List<Version> of(StoreView view, String name) {
         // A version is first seen without its reason: as the current record, or as the predecessor of a later one.
         Map<Long, Version> versions = new LinkedHashMap<>();
-        ConfigDocument current = CONFIG.get(view, CONFIG.ref(name));
-        if (current != null) {
+        byte[] stored = view.get(Tables.RECORDS, CONFIG.ref(name).key());
+        if (stored != null) {
+            ConfigDocument current = CONFIG.read(stored);
             versions.put(revision(current), version(current, ""));
         }
         try (Cursor index = newestFirst(view, Tables.INDEX, journalPrefix(name))) {
@@ -56,7 +58,7 @@ public final class ConfigHistory {
         }
         try (Cursor rows = newestFirst(view, Tables.HISTORY, prefix(name))) {
             while (versions.size() <= KEPT && rows.next()) {
-                ConfigVersionRow row = Bytes.parse(ConfigVersionRow.parser(), rows.value());
+                ConfigVersionRow row = EncodedDocuments.version(rows.value());
                 versions.put(revision(row.getConfig()), version(row.getConfig(), row.getReason()));
             }
         }

@@ -3,6 +3,7 @@ package io.meshkit.domain.records;
 import com.google.protobuf.Parser;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.KeyWriter;
@@ -49,6 +50,16 @@ public final class ConfigKind implements RecordKind<ConfigDocument> {
     @Override
     public Parser<ConfigDocument> parser() {
         return ConfigDocument.parser();
+    }
+
+    @Override
+    public ConfigDocument read(byte[] row) {
+        return EncodedDocuments.config(row);
+    }
+
+    @Override
+    public ConfigDocument asRead(ConfigDocument config) {
+        return EncodedDocuments.encoded(config);
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.records.ReplicationKind;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.Errors;
 import io.meshkit.v1.BackfillRequest;
@@ -153,7 +154,8 @@ public final class CopyHandlers {
     private static @Nullable ErrorDetail copy(CommandContext context, List<CopiedRecord> records) {
         for (CopiedRecord copied : records) {
             RecordRef<Message> ref = RecordKinds.refOf(copied.getRecord());
-            Message before = ref.kind().get(context.view(), ref);
+            byte[] row = context.view().get(Tables.RECORDS, ref.key());
+            Message before = row == null ? null : ref.kind().read(row);
             if (!context.region().covers(ref) || context.hasChanged(ref) || (copied.getDeleted() && before == null)) {
                 return Errors.precondition(
                         "the change of " + ref.kind().name() + " " + ref.name() + " does not fit this region's records",

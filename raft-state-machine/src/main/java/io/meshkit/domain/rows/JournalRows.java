@@ -27,9 +27,9 @@ public final class JournalRows {
     /** The bytes at offset {@code at} of a whole row equal those at the lower offset {@code from}. */
     public record Repeat(int at, int from, int bytes) {}
 
-    /** The entry in a row of either form. */
+    /** The entry in a row of either form. Its documents are not parsed ({@link EncodedDocuments}). */
     public static AuditEntry parse(byte[] row) {
-        return Bytes.parse(AuditEntry.parser(), whole(row));
+        return EncodedDocuments.entry(whole(row));
     }
 
     /**

@@ -2,6 +2,7 @@ package io.meshkit.domain.transactions;
 
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.budget.Budget;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.RecordHandler;
@@ -81,24 +82,43 @@ public final class TransactHandler implements CommandHandler<TransactRequest> {
     @Override
     public Reply decide(CommandContext context, TransactRequest request) {
         TransactResponse.Builder response = TransactResponse.newBuilder();
+        long responseBytes = 0;
+        Step unchanged = null;
         for (int i = 0; i < request.getOperationsCount(); i++) {
             Message operation = effective(request.getOptions(), request.getOperations(i));
             if (operation == null) {
                 throw new IllegalStateException("an unchecked operation reached the transaction");
             }
             RecordHandler<?, ?> handler = handlers.apply(operation);
-            switch (step(handler, context, operation)) {
+            long changedBytes = context.changedBytes();
+            Step step = unchanged != null && isRepeatedPatch(context, request, i)
+                    ? unchanged
+                    : step(handler, context, operation);
+            unchanged = context.changedBytes() == changedBytes ? step : null;
+            switch (step) {
                 case Step.Refused(ErrorDetail error) -> {
                     return new Reply.Rejected(at(i, error));
                 }
-                case Step.Done(Message record, byte[] row, RecordMeta meta, boolean removed) ->
-                    response.addRecords(removed ? RegistryRecord.getDefaultInstance() : wrap(handler, record));
+                case Step.Done(Message record, byte[] row, RecordMeta meta, boolean removed) -> {
+                    // The kernel never returns the records of a larger response, so they need not be kept.
+                    if (responseBytes <= Budget.RESPONSE_BYTES_MAX) {
+                        response.addRecords(removed ? RegistryRecord.getDefaultInstance() : wrap(handler, record));
+                        responseBytes += removed ? 0 : row.length;
+                    }
+                }
             }
             if (context.changedBytes() > context.limits().transactionBytesMax()) {
                 return new Reply.Rejected(at(i, tooLarge(context.limits().transactionBytesMax())));
             }
         }
         return new Reply.Accepted(response, "", context.nextRevision() - 1);
+    }
+
+    /** Without a budget, a log may hold hundreds of equal patches that change nothing, and each would parse the document. */
+    private static boolean isRepeatedPatch(CommandContext context, TransactRequest request, int index) {
+        return !context.budget().isMetered()
+                && request.getOperations(index).hasPatchConfig()
+                && request.getOperations(index).equals(request.getOperations(index - 1));
     }
 
     /** The operation with the transaction's options; of its own options it keeps only the conditions on its record. */

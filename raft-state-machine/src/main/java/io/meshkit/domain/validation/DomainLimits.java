@@ -68,6 +68,8 @@ public record DomainLimits(
      */
     public static final int DEDUPE_SWEEP_EVERY = 64;
 
+    private static final long OUTCOME_BYTES_PER_HOUR = 4L << 30;
+
     public static final int TRANSACTION_OPERATIONS_MAX = 256;
 
     /** Encoded size of a response, without its record, that other regions keep for retries. */
@@ -236,6 +238,11 @@ public record DomainLimits(
                         2 * peers,
                         accessRecordsMax,
                         transactionBytesMax);
+    }
+
+    /** The bytes of stored outcomes that can be charged to one principal: 4 GiB for a retention of one hour. */
+    public long outcomeBytesMax() {
+        return (long) (dedupeRetentionMs / 3_600_000.0 * OUTCOME_BYTES_PER_HOUR);
     }
 
     private static void require(boolean holds, String name) {

@@ -2,11 +2,11 @@ package io.meshkit.raft.memory;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.domain.Applied;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.raft.AppliedParts;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Errors;
@@ -118,12 +118,14 @@ public final class MemoryReplica implements Replica {
 
     private synchronized List<CommandOutcome> apply(LogEntry entry) {
         LogPosition position = new LogPosition(term, progress.applied().index() + 1);
-        Applied result = state.apply(store, entry, position);
-        store.write(result.batch());
-        progress.applied(position);
-        listener.entry(position.index(), result);
-        progress.publish(result);
-        return result.outcomes();
+        return AppliedParts.apply(state, store, entry, position, part -> {
+            store.write(part.batch());
+            if (part.isComplete()) {
+                progress.applied(position);
+            }
+            listener.entry(position.index(), part);
+            progress.publish(part);
+        });
     }
 
     /**

@@ -3,6 +3,7 @@ package io.meshkit.raft.ratis;
 import io.meshkit.domain.Applied;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.raft.AppliedParts;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
@@ -12,6 +13,7 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.raft.StateFunction;
 import io.meshkit.raft.StoreOpener;
 import io.meshkit.raft.identity.DataDirectory;
+import io.meshkit.raft.log.FailedEntries;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -76,7 +79,8 @@ public final class OfflineReplica implements AutoCloseable {
             if (tooNew.isPresent()) {
                 throw new StartupException(tooNew.get(), "recover with that version");
             }
-            LogFiles.replay(log, store, replica.position, replica::replay);
+            Set<String> skipped = FailedEntries.skipped(survivor);
+            LogFiles.replay(log, store, replica.position, logged -> replica.replay(logged, skipped));
             return replica;
         } catch (StartupException | IOException | RuntimeException e) {
             replica.close();
@@ -97,12 +101,15 @@ public final class OfflineReplica implements AutoCloseable {
         return to;
     }
 
-    private void replay(LogEntryProto logged) throws IOException {
+    private void replay(LogEntryProto logged, Set<String> skipped) throws IOException {
         position = new LogPosition(logged.getTerm(), logged.getIndex());
         if (logged.hasStateMachineLogEntry()) {
-            LogEntry entry = LogEntry.parseFrom(
+            LogEntry entry = FailedEntries.parse(
+                    skipped,
+                    store,
+                    position.index(),
                     logged.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
-            store.write(state.apply(store, entry, position).batch());
+            AppliedParts.apply(state, store, entry, position, part -> store.write(part.batch()));
         }
     }
 

@@ -13,6 +13,7 @@ import io.meshkit.raft.election.LeaderStreams;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.StaleDirectoryCheck;
 import io.meshkit.raft.identity.VoteGate;
+import io.meshkit.raft.log.FailedEntries;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.Table;
@@ -114,7 +115,18 @@ record ReplicaCore(
         StaleDirectoryCheck standing = new StaleDirectoryCheck(data, votes, progress, parts.fatal());
         SnapshotInstaller installer = new SnapshotInstaller(directories, parts.opener(), tables, parts.peers());
         ReplicaStateMachine stateMachine = new ReplicaStateMachine(
-                config, parts, data, live, progress, installer, proposed, guard, votes, leaderSignal, executor);
+                config,
+                parts,
+                data,
+                FailedEntries.open(config.directory()),
+                live,
+                progress,
+                installer,
+                proposed,
+                guard,
+                votes,
+                leaderSignal,
+                executor);
         ProgressWatch progressWatch = new ProgressWatch(progress, installer::isFetching, parts.fatal()::restart);
         RaftPort port = new RaftPort(guard, votes, leaderStreams, progressWatch::heard, standing(config));
         CommitSpreader spreader = new CommitSpreader();

@@ -1,8 +1,8 @@
 package io.meshkit.raft.ratis;
 
-import io.meshkit.domain.Applied;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
+import io.meshkit.raft.AppliedParts;
 import io.meshkit.raft.AppliedRow;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
@@ -12,9 +12,11 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.VoteGate;
+import io.meshkit.raft.log.FailedEntries;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.LogEntry;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -68,6 +70,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     private final ReplicaConfig config;
     private final ReplicaParts parts;
     private final DataDirectory data;
+    private final FailedEntries failed;
     private final LiveStore live;
     private final Progress progress;
     private final SnapshotInstaller installer;
@@ -96,6 +99,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
             ReplicaConfig config,
             ReplicaParts parts,
             DataDirectory data,
+            FailedEntries failed,
             LiveStore live,
             Progress progress,
             SnapshotInstaller installer,
@@ -107,6 +111,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         this.config = config;
         this.parts = parts;
         this.data = data;
+        this.failed = failed;
         this.live = live;
         this.progress = progress;
         this.installer = installer;
@@ -217,25 +222,29 @@ final class ReplicaStateMachine extends BaseStateMachine {
     }
 
     private void apply(LogPosition position, StateMachineLogEntryProto logged) throws IOException {
-        LogEntry entry = LogEntry.parseFrom(logged.getLogData().asReadOnlyByteBuffer());
+        OrderedStore store = live.writer();
+        failed.begin(position.index(), logged.getLogData().asReadOnlyByteBuffer());
+        LogEntry entry =
+                failed.parse(store, position.index(), logged.getLogData().asReadOnlyByteBuffer());
         if (entry.getFormat() != RegistryStateMachine.LOG_FORMAT) {
             throw new IllegalStateException("the entry has format " + entry.getFormat() + ", this version knows "
                     + RegistryStateMachine.LOG_FORMAT + ": a newer version must apply it");
         }
-        OrderedStore store = live.writer();
-        Applied result = parts.state().apply(store, entry, position);
-        if (result.outcomes().size() != entry.getCommandsCount()) {
-            throw new IllegalStateException(
-                    result.outcomes().size() + " outcomes for " + entry.getCommandsCount() + " commands");
-        }
-        AppliedRow.put(result.batch(), position);
-        data.holds(result.featureLevel());
-        store.write(result.batch());
-        applied(position);
-        progress.addAppliedBytes(logged.getLogData().size());
-        parts.listener().entry(position.index(), result);
-        progress.publish(result);
-        proposed.applied(logged, result.outcomes());
+        List<CommandOutcome> outcomes = AppliedParts.apply(parts.state(), store, entry, position, part -> {
+            if (part.isComplete()) {
+                AppliedRow.put(part.batch(), position);
+            }
+            data.holds(part.featureLevel());
+            store.write(part.batch());
+            if (part.isComplete()) {
+                applied(position);
+                progress.addAppliedBytes(logged.getLogData().size());
+            }
+            parts.listener().entry(position.index(), part);
+            progress.publish(part);
+        });
+        failed.end(position.index());
+        proposed.applied(logged, outcomes);
     }
 
     private void applied(LogPosition position) {

@@ -1,12 +1,15 @@
 package io.meshkit.server.verbs;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnknownFieldSet;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.domain.kernel.Dedupe;
 import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.rows.WireField;
 import io.meshkit.options.Scope;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Denials;
@@ -14,6 +17,8 @@ import io.meshkit.server.access.Principal;
 import io.meshkit.server.admission.ConnectionBurst;
 import io.meshkit.server.admission.TurnQueue;
 import io.meshkit.server.verbs.leader.Barrier;
+import io.meshkit.server.verbs.leader.BudgetCheck;
+import io.meshkit.server.verbs.leader.CostlyTurns;
 import io.meshkit.server.verbs.leader.LeaderProposals;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -21,6 +26,8 @@ import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.MutationResult;
+import io.meshkit.v1.TransactRequest;
+import io.meshkit.v1.TransactResponse;
 import io.omnirelay.transport.WireForm;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -49,6 +56,7 @@ public final class Mutations {
     private final Denials denials;
     private final BiConsumer<List<Long>, Principal> keepAlive;
     private final InstantSource clock;
+    private final BudgetCheck budget;
 
     /**
      * @param requestIds      generates ids for calls without one
@@ -81,6 +89,7 @@ public final class Mutations {
         this.denials = denials;
         this.keepAlive = keepAlive;
         this.clock = clock;
+        this.budget = new BudgetCheck(replica::snapshot, stateMachine, clock);
     }
 
     /**
@@ -107,15 +116,31 @@ public final class Mutations {
         try (TurnQueue.Turn turn = queue.join(principal.name())) {
             if (!turn.isWaiting() || !isRepeated(request, principal)) {
                 Waits.await(turn.started(deadline.remainingMs()), deadline);
-                return run(verb, request, principal, deadline, this::submit);
+                return run(verb, request, principal, deadline, (command, until) -> submit(command, until, turn));
             }
         }
         // A caller whose retries were refused would not learn the outcome, such as a lease that it must keep alive.
         return run(verb, request, principal, deadline, this::earlierOutcome);
     }
 
-    private CommandOutcome submit(Command command, Deadline deadline) {
-        return proposals.submit(command, deadline, ConnectionBurst.lingerMs(command, deadline.remainingMs()));
+    private CommandOutcome submit(Command command, Deadline deadline, TurnQueue.Turn turn) {
+        long lingerMs = ConnectionBurst.lingerMs(command, deadline.remainingMs());
+        return inTurns(command, deadline, hasTurn -> {
+            CommandOutcome outcome = propose(command, deadline, hasTurn ? 0 : lingerMs, hasTurn);
+            if (outcome.getPostponed()) {
+                // While it waits for the other costly commands, it must not keep ordinary ones waiting.
+                turn.close();
+            }
+            return outcome;
+        });
+    }
+
+    private CommandOutcome propose(Command command, Deadline deadline, long lingerMs, boolean hasTurn) {
+        return budget.refusal(command, hasTurn).orElseGet(() -> proposals.submitOnce(command, deadline, lingerMs));
+    }
+
+    private CommandOutcome inTurns(Command command, Deadline deadline, CostlyTurns.Attempt attempt) {
+        return proposals.turns().run(command.getPrincipal(), deadline, attempt);
     }
 
     private boolean isRepeated(Message request, Principal principal) {
@@ -128,11 +153,13 @@ public final class Mutations {
     /** Uses the log only if the stored outcome has expired or was removed. */
     private CommandOutcome earlierOutcome(Command command, Deadline deadline) {
         barrier.confirm(deadline);
-        Optional<CommandOutcome> earlier;
-        try (StoreSnapshot snapshot = replica.snapshot()) {
-            earlier = stateMachine.earlierOutcome(snapshot, command);
-        }
-        return earlier.orElseGet(() -> proposals.submit(command, deadline));
+        return inTurns(command, deadline, hasTurn -> {
+            Optional<CommandOutcome> earlier;
+            try (StoreSnapshot snapshot = replica.snapshot()) {
+                earlier = stateMachine.earlierOutcome(snapshot, command, hasTurn);
+            }
+            return earlier.orElseGet(() -> propose(command, deadline, 0, hasTurn));
+        });
     }
 
     private Message run(
@@ -158,6 +185,9 @@ public final class Mutations {
             throw new RegistryException(outcome.getRejection());
         }
         try {
+            if (request instanceof TransactRequest) {
+                return transactResponse(outcome);
+            }
             if (!minted.needsCompletion()) {
                 return WireForm.half(verb.responsePrototype(), outcome.getResponse());
             }
@@ -166,6 +196,24 @@ public final class Mutations {
         } catch (IOException e) {
             throw new IllegalStateException("the outcome of " + verb.name() + " is not a " + verb.responseName(), e);
         }
+    }
+
+    /** Leaves the records in {@link WireForm}, because their documents would take far more memory when parsed. */
+    private static Message transactResponse(CommandOutcome outcome) {
+        TransactResponse.Builder response = TransactResponse.newBuilder();
+        UnknownFieldSet.Field.Builder records = UnknownFieldSet.Field.newBuilder();
+        for (WireField field : WireField.split(outcome.getResponse())) {
+            ByteString record = field.contentOf(TransactResponse.RECORDS_FIELD_NUMBER);
+            if (record == null) {
+                field.mergeInto(response);
+            } else {
+                records.addLengthDelimited(record);
+            }
+        }
+        return response.mergeUnknownFields(UnknownFieldSet.newBuilder()
+                        .addField(TransactResponse.RECORDS_FIELD_NUMBER, records.build())
+                        .build())
+                .build();
     }
 
     /** Whether the mutation only led to a request for approval: then there is nothing to sign or hand out. */
@@ -211,8 +259,10 @@ public final class Mutations {
 
     private CommandOutcome dryRun(Command command, Deadline deadline) {
         barrier.confirm(deadline);
-        try (StoreSnapshot snapshot = replica.snapshot()) {
-            return stateMachine.dryRun(snapshot, command, clock.millis());
-        }
+        return inTurns(command, deadline, hasTurn -> {
+            try (StoreSnapshot snapshot = replica.snapshot()) {
+                return stateMachine.dryRun(snapshot, command, clock.millis(), hasTurn);
+            }
+        });
     }
 }

@@ -12,6 +12,7 @@ public final class LeaderProposals {
     private final LeaderCalls leaderCalls;
     private final LeaderRetry retry;
     private final LeaderLog log;
+    private final CostlyTurns turns = new CostlyTurns();
 
     public LeaderProposals(Replica replica, LeaderCalls leaderCalls, LeaderRetry retry, LeaderLog log) {
         this.replica = replica;
@@ -27,6 +28,16 @@ public final class LeaderProposals {
 
     /** @param lingerMs how long the command may wait for others, over all attempts */
     public CommandOutcome submit(Command command, Deadline deadline, long lingerMs) {
+        return turns.run(command.getPrincipal(), deadline, hasTurn -> submitOnce(command, deadline, lingerMs));
+    }
+
+    /** The turns that all costly commands of this node share. */
+    public CostlyTurns turns() {
+        return turns;
+    }
+
+    /** As {@link #submit}, but the caller must repeat a postponed command through {@link #turns}. */
+    public CommandOutcome submitOnce(Command command, Deadline deadline, long lingerMs) {
         Deadline linger = Deadline.inMs(lingerMs);
         return retry.run(deadline, attempt -> {
             long ms = Math.max(1, deadline.remainingMs());

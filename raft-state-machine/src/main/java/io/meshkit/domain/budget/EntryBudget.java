@@ -1,0 +1,44 @@
+package io.meshkit.domain.budget;
+
+import com.google.protobuf.Message;
+import java.util.TreeMap;
+
+/**
+ * The room for costly commands in one log entry. An entry has up to 256 commands, so the budget of each does not bound
+ * their sum. Ordinary commands always have room. Not thread-safe.
+ */
+public final class EntryBudget {
+    /**
+     * An entry is applied in parts, each with its own write to the store, once its journal rows and responses have
+     * this size. The parts after the first have no room for costly commands.
+     */
+    public static final long PART_BYTES = 16 << 20;
+
+    private static final long COST_MAX = 8 << 20;
+
+    /** A principal counts for no more than this, so that it leaves room for others. */
+    private static final long PRINCIPAL_COST_MAX = 4 << 20;
+
+    private final TreeMap<String, Long> costs = new TreeMap<>();
+    private long cost;
+
+    /** @param hasRoom whether any costly command may be decided */
+    public EntryBudget(boolean hasRoom) {
+        this.cost = hasRoom ? 0 : COST_MAX;
+    }
+
+    /** The budget of the next command. */
+    public Budget next(String principal, Message operation) {
+        return Budget.of(operation, cost < COST_MAX && costs.getOrDefault(principal, 0L) < PRINCIPAL_COST_MAX);
+    }
+
+    /** Takes what a command has cost from the room that is left. */
+    public void spend(String principal, Budget spent) {
+        if (spent.cost() > Budget.ORDINARY_COST_MAX) {
+            long before = costs.getOrDefault(principal, 0L);
+            long after = Math.min(PRINCIPAL_COST_MAX, before + spent.cost());
+            costs.put(principal, after);
+            cost += after - before;
+        }
+    }
+}

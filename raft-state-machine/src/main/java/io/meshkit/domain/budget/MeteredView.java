@@ -1,0 +1,67 @@
+package io.meshkit.domain.budget;
+
+import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.Table;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Charges the rows that a handler reads. The values of a config document are charged with its row, whether or not the
+ * handler parses them: whoever receives the response will.
+ */
+record MeteredView(StoreView view, Budget budget) implements StoreView {
+    @Override
+    public byte @Nullable [] get(Table table, byte[] key) {
+        budget.read(Budget.ROW_BYTES);
+        byte[] row = view.get(table, key);
+        return row == null ? null : charged(row, table.equals(Tables.RECORDS) && isConfig(key));
+    }
+
+    @Override
+    public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+        return new MeteredCursor(this, table, view.scan(table, from, to));
+    }
+
+    @Override
+    public Cursor scanDescending(Table table, byte[] from, byte @Nullable [] to) {
+        return new MeteredCursor(this, table, view.scanDescending(table, from, to));
+    }
+
+    private byte[] charged(byte[] row, boolean isConfig) {
+        budget.read(row.length);
+        if (isConfig) {
+            budget.parsed(EncodedDocuments.values(row));
+        }
+        return row;
+    }
+
+    private static boolean isConfig(byte[] key) {
+        return key[0] == RowKeys.CONFIG;
+    }
+
+    private record MeteredCursor(MeteredView meter, Table table, Cursor rows) implements Cursor {
+        @Override
+        public boolean next() {
+            meter.budget.read(Budget.ROW_BYTES);
+            return rows.next();
+        }
+
+        @Override
+        public byte[] key() {
+            return rows.key();
+        }
+
+        @Override
+        public byte[] value() {
+            return meter.charged(rows.value(), table.equals(Tables.RECORDS) && isConfig(rows.key()));
+        }
+
+        @Override
+        public void close() {
+            rows.close();
+        }
+    }
+}

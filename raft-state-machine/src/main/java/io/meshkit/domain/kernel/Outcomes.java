@@ -1,0 +1,145 @@
+package io.meshkit.domain.kernel;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.WireField;
+import io.meshkit.domain.validation.Errors;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.MutationOptions;
+import io.meshkit.v1.MutationResult;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+
+/** Encodes outcomes and changes their results, without parsing the records in them. */
+public final class Outcomes {
+    /** Characters of each text of a rejection, which may quote the request. */
+    private static final int REJECTION_CHARS_MAX = 2_048;
+
+    private Outcomes() {}
+
+    static CommandOutcome of(ByteString response, long revision) {
+        return CommandOutcome.newBuilder()
+                .setResponse(response)
+                .setRevision(revision)
+                .build();
+    }
+
+    static CommandOutcome rejected(ErrorDetail error, StateCounters counters) {
+        return CommandOutcome.newBuilder()
+                .setRejection(counters.featureLevel < FeatureLevel.BUDGET ? error : shortened(error))
+                .setRevision(counters.revision)
+                .build();
+    }
+
+    private static ErrorDetail shortened(ErrorDetail error) {
+        return error.toBuilder()
+                .setMessage(shortened(error.getMessage()))
+                .setHint(shortened(error.getHint()))
+                .setField(shortened(error.getField()))
+                .build();
+    }
+
+    private static String shortened(String text) {
+        if (text.length() <= REJECTION_CHARS_MAX) {
+            return text;
+        }
+        boolean splitsPair = Character.isLowSurrogate(text.charAt(REJECTION_CHARS_MAX));
+        return text.substring(0, REJECTION_CHARS_MAX - (splitsPair ? 1 : 0)) + "…";
+    }
+
+    static CommandOutcome postponed(long revision) {
+        return CommandOutcome.newBuilder()
+                .setPostponed(true)
+                .setRejection(Errors.of(
+                        ErrorCode.DEADLINE_EXCEEDED,
+                        "too many mutations of large records are in progress",
+                        "retry with the same request id, and send fewer at a time"))
+                .setRevision(revision)
+                .build();
+    }
+
+    /** Whether the outcome answers retries. A refused request may succeed after a grant, a failover or a pause. */
+    static boolean isFinal(CommandOutcome outcome) {
+        String code = outcome.getRejection().getCode();
+        return !outcome.getRejection().hasPrimary()
+                && !code.equals(ErrorCode.FORBIDDEN.name())
+                && !code.equals(ErrorCode.UNAUTHENTICATED.name())
+                && !code.equals(ErrorCode.NO_QUORUM.name());
+    }
+
+    static MutationResult.Builder result(MutationOptions options, Reply.Accepted accepted) {
+        return MutationResult.newBuilder().setRequestId(options.getRequestId()).setEtag(accepted.etag());
+    }
+
+    /** The response with its result, charged to the budget. If it is too large and not refused, only the result is left. */
+    static Reply.EncodedResponse encode(Reply.Accepted accepted, MutationResult.Builder result, Budget budget) {
+        Message.Builder response = accepted.response();
+        FieldDescriptor field = resultField(response.getDescriptorForType());
+        response.setField(field, result.build());
+        Reply.EncodedResponse encoded = accepted.encode();
+        int bytes = encoded.whole().size();
+        budget.responded(bytes);
+        return bytes <= Budget.RESPONSE_BYTES_MAX
+                ? encoded
+                : new Reply.EncodedResponse(
+                        null, WireField.encode(field.getNumber(), result.build().toByteString()));
+    }
+
+    /** The outcome with nothing in its response but the result. */
+    static CommandOutcome withResultOnly(CommandHandler<?> handler, CommandOutcome outcome) {
+        return of(resultOf(handler, outcome).encoded(), outcome.getRevision());
+    }
+
+    /** The result of an outcome that is not a rejection. */
+    public static MutationResult result(CommandHandler<?> handler, CommandOutcome outcome) {
+        return parseResult(resultOf(handler, outcome));
+    }
+
+    private static WireField resultOf(CommandHandler<?> handler, CommandOutcome outcome) {
+        int number =
+                resultField(handler.responsePrototype().getDescriptorForType()).getNumber();
+        return WireField.split(outcome.getResponse()).stream()
+                .filter(field -> field.number() == number)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /** The stored outcome, with its response marked as a repetition. */
+    static CommandOutcome replayed(CommandHandler<?> handler, CommandOutcome outcome) {
+        if (outcome.hasRejection()) {
+            return outcome;
+        }
+        int number =
+                resultField(handler.responsePrototype().getDescriptorForType()).getNumber();
+        List<ByteString> fields = new ArrayList<>();
+        for (WireField field : WireField.split(outcome.getResponse())) {
+            if (field.number() != number) {
+                fields.add(field.encoded());
+                continue;
+            }
+            MutationResult.Builder result = parseResult(field).toBuilder().setReplayed(true);
+            if (result.getChanged()) {
+                // The mutation may have been made in another region, under a revision of that one.
+                result.setRevision(outcome.getRevision());
+            }
+            fields.add(WireField.encode(number, result.build().toByteString()));
+        }
+        return of(ByteString.copyFrom(fields), outcome.getRevision());
+    }
+
+    private static MutationResult parseResult(WireField field) {
+        return Bytes.parse(
+                MutationResult.parser(), Objects.requireNonNull(field.content()).toByteArray());
+    }
+
+    private static FieldDescriptor resultField(Descriptor response) {
+        return response.findFieldByName("result");
+    }
+}

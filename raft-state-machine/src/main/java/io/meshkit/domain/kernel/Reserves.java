@@ -1,0 +1,118 @@
+package io.meshkit.domain.kernel;
+
+import io.meshkit.domain.rows.KeyRange;
+import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.Tables;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Lets other principals create records and leases after one has used up the limit on them.
+ *
+ * <p>The reserve comes on top of the limit, so a fleet that shares one identity can still use the whole limit. It has a
+ * tenth of the limit's size, and a hundredth more for administrators. Each principal can hold a hundredth of the limit
+ * in it. Only what is created in the reserve is attributed to a principal, in rows of the meta table.
+ */
+final class Reserves {
+    /** The kinds that a credential without administrator rights can create. */
+    private static final List<String> KINDS = List.of(
+            "peer", "cluster", "shard", "config", "leadership", "worker", "rebalance_policy", LeaseRows.COUNTED_AS);
+
+    private static final int SHARES = 10;
+    private static final int LIMIT_PER_SHARE = 100;
+
+    private final Overlay overlay;
+    private final StateCounters counters;
+    private final Caller caller;
+
+    Reserves(Overlay overlay, StateCounters counters, Caller caller) {
+        this.overlay = overlay;
+        this.counters = counters;
+        this.caller = caller;
+    }
+
+    /** Whether the caller may create one more of the kind. */
+    boolean hasRoom(String kind, long limit, BooleanSupplier isAdministrator) {
+        if (counters.count(kind) < limit) {
+            return true;
+        }
+        if (!hasReserve(kind)) {
+            return false;
+        }
+        long reserved = count(total(kind));
+        long share = limit / LIMIT_PER_SHARE;
+        return counters.count(kind) - reserved < limit
+                || (count(share(kind, caller.principal())) < share
+                        && reserved < share * (isAdministrator.getAsBoolean() ? SHARES + 1 : SHARES));
+    }
+
+    /** Called after the new record or lease was counted. The copies of another region's records belong to nobody. */
+    void created(String kind, byte[] key, long limit) {
+        if (counters.count(kind) > limit
+                && hasReserve(kind)
+                && !caller.isSystem()
+                && counters.count(kind) - count(total(kind)) > limit) {
+            overlay.put(Tables.META, holder(kind, key), caller.principal().getBytes(StandardCharsets.UTF_8));
+            add(total(kind), 1);
+            add(share(kind, caller.principal()), 1);
+        }
+    }
+
+    /** Returns the place of a removed record or lease to the principal that created it, if it was in the reserve. */
+    void removed(String kind, byte[] key) {
+        byte[] holder = hasReserve(kind) ? overlay.get(Tables.META, holder(kind, key)) : null;
+        if (holder != null) {
+            overlay.delete(Tables.META, holder(kind, key));
+            add(total(kind), -1);
+            add(share(kind, new String(holder, StandardCharsets.UTF_8)), -1);
+        }
+    }
+
+    /** Called when all records of the kind are removed. */
+    void clear(String kind) {
+        if (hasReserve(kind)) {
+            overlay.clear(KeyRange.prefix(Tables.META, total(kind)));
+        }
+    }
+
+    private boolean hasReserve(String kind) {
+        return counters.featureLevel >= FeatureLevel.RESERVES && KINDS.contains(kind);
+    }
+
+    private long count(byte[] key) {
+        byte[] row = overlay.get(Tables.META, key);
+        return row == null ? 0 : ByteBuffer.wrap(row).getLong();
+    }
+
+    private void add(byte[] key, int by) {
+        long count = count(key) + by;
+        if (count == 0) {
+            overlay.delete(Tables.META, key);
+        } else {
+            overlay.put(
+                    Tables.META,
+                    key,
+                    ByteBuffer.allocate(Long.BYTES).putLong(count).array());
+        }
+    }
+
+    /** Also the prefix of the kind's other rows. */
+    private static byte[] total(String kind) {
+        return key(kind, "");
+    }
+
+    private static byte[] share(String kind, String principal) {
+        return key(kind, "share/" + principal);
+    }
+
+    private static byte[] holder(String kind, byte[] key) {
+        return key(kind, "holder/" + HexFormat.of().formatHex(key));
+    }
+
+    private static byte[] key(String kind, String rest) {
+        return ("reserve/" + kind + "/" + rest).getBytes(StandardCharsets.UTF_8);
+    }
+}

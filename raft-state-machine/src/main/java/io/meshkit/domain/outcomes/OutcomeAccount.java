@@ -1,0 +1,106 @@
+package io.meshkit.domain.outcomes;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.KeyRange;
+import io.meshkit.domain.rows.Overlay;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.DomainLimits;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.storage.Table;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.OutcomeAccountRow;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The bytes of stored outcomes that are charged to one principal.
+ *
+ * <p>An outcome without a revision is charged in full, because nothing else limits or shows it. An outcome with a
+ * revision is charged only for what exceeds the size of an ordinary one, so ordinary writes never touch the account.
+ * Charges are summed by the period in which they expire. The account's row is swept with the last of its outcomes.
+ */
+public final class OutcomeAccount {
+    /** No request id begins like this, so the sweep can tell an account's key from that of an outcome. */
+    private static final String PREFIX = "/outcomes/";
+
+    private static final int PERIODS = 6;
+    private static final int FREE_BYTES_PER_CHANGE = 64;
+
+    private final Overlay overlay;
+    private final byte[] key;
+    private final DomainLimits limits;
+    private final long timeMs;
+    private final List<OutcomeAccountRow.Charge> stored;
+
+    public OutcomeAccount(Overlay overlay, String principal, DomainLimits limits, long timeMs) {
+        this.overlay = overlay;
+        this.key = (PREFIX + principal).getBytes(StandardCharsets.UTF_8);
+        this.limits = limits;
+        this.timeMs = timeMs;
+        byte[] row = overlay.get(Tables.META, key);
+        this.stored = row == null
+                ? List.of()
+                : Bytes.parse(OutcomeAccountRow.parser(), row).getChargesList();
+    }
+
+    /** The rows of all accounts. */
+    public static KeyRange rows() {
+        return KeyRange.prefix(Tables.META, PREFIX.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The table of the row to which an entry of the expiry table leads. */
+    public static Table tableOf(byte[] rowKey) {
+        return rowKey[0] == PREFIX.charAt(0) ? Tables.META : Tables.DEDUPE;
+    }
+
+    /** The bytes that are not charged for the outcome of a revision with that many changes. */
+    public static long freeBytes(int changes) {
+        return RecordReferences.INLINE_BYTES_MAX + (long) changes * FREE_BYTES_PER_CHANGE;
+    }
+
+    /** Why no more can be charged now, or null. */
+    public @Nullable ErrorDetail refusal() {
+        long bytes = 0;
+        long firstExpiryMs = Long.MAX_VALUE;
+        for (OutcomeAccountRow.Charge charge : stored) {
+            if (charge.getExpiresAtMs() > timeMs) {
+                bytes += charge.getBytes();
+                firstExpiryMs = Math.min(firstExpiryMs, charge.getExpiresAtMs());
+            }
+        }
+        return bytes < limits.outcomeBytesMax()
+                ? null
+                : RegistryException.detail(
+                                ErrorCode.OVERLOADED,
+                                "the mutation would change nothing, and the outcomes that are stored for this"
+                                        + " principal's retries already take " + limits.outcomeBytesMax() + " bytes",
+                                "stop repeating mutations that change nothing or are rejected; others are still accepted")
+                        .setRetryDelay(Times.duration(firstExpiryMs - timeMs))
+                        .build();
+    }
+
+    /** Charges an outcome that is stored now. */
+    public void charge(long bytes) {
+        long periodMs = Math.ceilDiv(limits.dedupeRetentionMs(), PERIODS);
+        long expiresAtMs = Math.ceilDiv(timeMs + limits.dedupeRetentionMs(), periodMs) * periodMs;
+        TreeMap<Long, Long> charges = new TreeMap<>();
+        stored.forEach(charge -> charges.put(charge.getExpiresAtMs(), charge.getBytes()));
+        charges.headMap(timeMs, true).clear();
+        charges.merge(expiresAtMs, bytes, Long::sum);
+        OutcomeAccountRow.Builder row = OutcomeAccountRow.newBuilder();
+        charges.forEach((at, sum) -> row.addChargesBuilder().setExpiresAtMs(at).setBytes(sum));
+        overlay.put(Tables.META, key, Bytes.of(row.build()));
+        long sweptAtMs = stored.isEmpty() ? 0 : stored.getLast().getExpiresAtMs();
+        if (sweptAtMs != charges.lastKey()) {
+            if (!stored.isEmpty()) {
+                overlay.delete(Tables.DEDUPE_EXPIRY, RowKeys.dedupeExpiry(sweptAtMs, key));
+            }
+            overlay.put(Tables.DEDUPE_EXPIRY, RowKeys.dedupeExpiry(charges.lastKey(), key), Bytes.NONE);
+        }
+    }
+}

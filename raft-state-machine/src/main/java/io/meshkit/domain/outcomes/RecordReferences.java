@@ -1,0 +1,176 @@
+package io.meshkit.domain.outcomes;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
+import io.meshkit.domain.kernel.Journal;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.EncodedDocuments;
+import io.meshkit.domain.rows.RowKeys;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rows.WireField;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.CommandOutcome;
+import io.meshkit.v1.DedupeRow;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RecordReference;
+import io.meshkit.v1.RegistryRecord;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Replaces the records of a large stored response with references, and finds the records again for a retry.
+ *
+ * <p>A record is either still current, or the journal has it in the command's own entry or in that of the record's
+ * next change. If it has changed and the journal was compacted since, the response is repeated without it.
+ * Not thread-safe.
+ */
+public final class RecordReferences {
+    /** A response up to this size is stored as it is. */
+    public static final int INLINE_BYTES_MAX = 4 << 10;
+
+    private final StoreView view;
+    private final long revision;
+
+    /** The journal entry that was read last: most records of a response are in the same one. */
+    private @Nullable AuditEntry entry;
+
+    /** @param revision of the outcome */
+    private RecordReferences(StoreView view, long revision) {
+        this.view = view;
+        this.revision = revision;
+    }
+
+    /**
+     * Takes the records out of the row's response, if that is large.
+     *
+     * @param view     the state after the command
+     * @param response the response's type
+     */
+    public static void shrink(StoreView view, Descriptor response, DedupeRow.Builder row) {
+        CommandOutcome outcome = row.getOutcome();
+        if (outcome.getResponse().size() <= INLINE_BYTES_MAX) {
+            return;
+        }
+        RecordReferences records = new RecordReferences(view, outcome.getRevision());
+        List<ByteString> fields = new ArrayList<>();
+        for (WireField field : WireField.split(outcome.getResponse())) {
+            RecordReference reference = records.referenceTo(response.findFieldByNumber(field.number()), field);
+            if (reference != null) {
+                row.addReferences(reference.toBuilder().setPosition(fields.size()));
+            }
+            fields.add(reference == null ? field.encoded() : WireField.encode(field.number(), ByteString.EMPTY));
+        }
+        row.setOutcome(outcome.toBuilder().setResponse(ByteString.copyFrom(fields)));
+    }
+
+    /** Null if the field holds no record, or a small one that could not be found again. */
+    private @Nullable RecordReference referenceTo(FieldDescriptor type, WireField field) {
+        ByteString content = field.content();
+        if (content == null || content.isEmpty() || type.getJavaType() != FieldDescriptor.JavaType.MESSAGE) {
+            return null;
+        }
+        boolean wrapped = type.getMessageType().equals(RegistryRecord.getDescriptor());
+        RegistryRecord record = wrapped ? EncodedDocuments.record(content) : wrap(type.getMessageType(), content);
+        if (record == null) {
+            return null;
+        }
+        RecordReference reference = to(record).setWrapped(wrapped).build();
+        return content.size() > INLINE_BYTES_MAX || content.equals(find(reference)) ? reference : null;
+    }
+
+    private static @Nullable RegistryRecord wrap(Descriptor type, ByteString content) {
+        for (FieldDescriptor kind : RegistryRecord.getDescriptor().getFields()) {
+            if (kind.getMessageType().equals(type)) {
+                return EncodedDocuments.record(WireField.encode(kind.getNumber(), content));
+            }
+        }
+        return null;
+    }
+
+    /** A reference to the record in the first field of a response. */
+    public static RecordReference.Builder to(RegistryRecord record) {
+        RecordRef<Message> ref = RecordKinds.refOf(record);
+        return RecordReference.newBuilder()
+                .setKind(ref.kind().name())
+                .setName(ref.name())
+                .setModRevision(ref.kind().meta(RecordKinds.unwrap(record)).getModRevision());
+    }
+
+    /** The row's outcome with its records. */
+    public static CommandOutcome restore(StoreView view, DedupeRow row) {
+        CommandOutcome outcome = row.getOutcome();
+        RecordReferences records = new RecordReferences(view, outcome.getRevision());
+        List<WireField> stored = WireField.split(outcome.getResponse());
+        List<ByteString> fields =
+                new ArrayList<>(stored.stream().map(WireField::encoded).toList());
+        for (RecordReference reference : row.getReferencesList()) {
+            int position = reference.getPosition();
+            ByteString record = records.find(reference);
+            if (record != null) {
+                fields.set(position, WireField.encode(stored.get(position).number(), record));
+            } else if (!reference.getWrapped()) {
+                // The records of a transaction keep their positions; elsewhere an empty record would mislead.
+                fields.set(position, ByteString.EMPTY);
+            }
+        }
+        return outcome.toBuilder().setResponse(ByteString.copyFrom(fields)).build();
+    }
+
+    private @Nullable ByteString find(RecordReference reference) {
+        RegistryRecord record = current(RecordKinds.ofName(reference.getKind()), reference.getName());
+        if (record == null || !matches(record, reference)) {
+            record = inJournal(reference);
+        }
+        return record == null
+                ? null
+                : UnsafeByteOperations.unsafeWrap(
+                        Bytes.of(reference.getWrapped() ? record : RecordKinds.unwrap(record)));
+    }
+
+    private <T extends Message> @Nullable RegistryRecord current(RecordKind<T> kind, String name) {
+        byte[] row = view.get(Tables.RECORDS, RecordKinds.ref(kind, name).key());
+        return row == null ? null : kind.wrap(kind.read(row));
+    }
+
+    private @Nullable RegistryRecord inJournal(RecordReference reference) {
+        byte[] prefix = RowKeys.auditByRecordPrefix(reference.getKind(), reference.getName());
+        try (Cursor index = view.scan(Tables.INDEX, RowKeys.withRevision(prefix, revision), Keys.prefixEnd(prefix))) {
+            for (int entries = 0; entries < 2 && index.next(); entries++) {
+                for (RecordChange change : changesAt(RowKeys.revisionOf(index.key()))) {
+                    if (!change.getName().equals(reference.getName())) {
+                        continue;
+                    }
+                    if (change.hasAfter() && matches(change.getAfter(), reference)) {
+                        return change.getAfter();
+                    }
+                    if (change.hasBefore() && matches(change.getBefore(), reference)) {
+                        return change.getBefore();
+                    }
+                }
+            }
+        }
+        return null;
+    }
+
+    private List<RecordChange> changesAt(long wanted) {
+        if (entry == null || entry.getRevision() != wanted) {
+            entry = Journal.get(view, wanted);
+        }
+        return entry == null ? List.of() : entry.getChangesList();
+    }
+
+    private static boolean matches(RegistryRecord record, RecordReference reference) {
+        RecordReference.Builder found = to(record);
+        return found.getKind().equals(reference.getKind()) && found.getModRevision() == reference.getModRevision();
+    }
+}

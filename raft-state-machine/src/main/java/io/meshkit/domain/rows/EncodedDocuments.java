@@ -1,0 +1,228 @@
+package io.meshkit.domain.rows;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ListValue;
+import com.google.protobuf.Message;
+import com.google.protobuf.Struct;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.Value;
+import com.google.protobuf.WireFormat;
+import io.meshkit.storage.StorageException;
+import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.ConfigDocument;
+import io.meshkit.v1.ConfigVersionRow;
+import io.meshkit.v1.RecordChange;
+import io.meshkit.v1.RegistryRecord;
+import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads config records and audit entries without parsing the structured documents in them.
+ *
+ * <p>A parsed document can take 50 times the memory of its bytes, and only a patch needs to look into it. In the
+ * <i>encoded form</i> of a record, the document is kept as bytes among the unknown fields. Such a record is encoded
+ * exactly like the parsed one, but {@code getDocument} does not return its content, and it cannot be printed as JSON.
+ */
+public final class EncodedDocuments {
+    /** What one value of a document counts for in limits that are given in bytes. */
+    public static final int VALUE_BYTES = 16;
+
+    private static final int DOCUMENT = ConfigDocument.DOCUMENT_FIELD_NUMBER;
+    private static final int CONFIG = RegistryRecord.CONFIG_FIELD_NUMBER;
+    private static final ByteString CONFIG_KIND = ByteString.copyFromUtf8("config");
+
+    private EncodedDocuments() {}
+
+    /** The record of a row, in encoded form. */
+    public static ConfigDocument config(byte[] row) {
+        return config(UnsafeByteOperations.unsafeWrap(row));
+    }
+
+    private static ConfigDocument config(ByteString row) {
+        ConfigDocument.Builder config = ConfigDocument.newBuilder();
+        ByteString document = null;
+        for (WireField field : WireField.split(row)) {
+            if (field.contentOf(DOCUMENT) == null) {
+                field.mergeInto(config);
+            } else {
+                document = field.content();
+            }
+        }
+        if (document == null) {
+            return config.build();
+        }
+        // Unknown fields are written last, so a record that also has a text would be encoded in another order.
+        return config.hasText()
+                ? Bytes.parse(ConfigDocument.parser(), row.toByteArray())
+                : withDocument(config, document.toByteArray());
+    }
+
+    /** The record in encoded form. */
+    public static ConfigDocument encoded(ConfigDocument config) {
+        return config.hasDocument() && !config.hasText()
+                ? withDocument(config.toBuilder().clearDocument(), Bytes.of(config.getDocument()))
+                : config;
+    }
+
+    private static ConfigDocument withDocument(ConfigDocument.Builder config, byte[] document) {
+        UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
+                .addLengthDelimited(UnsafeByteOperations.unsafeWrap(document))
+                .build();
+        return config.mergeUnknownFields(
+                        UnknownFieldSet.newBuilder().addField(DOCUMENT, field).build())
+                .build();
+    }
+
+    /** The message with the documents in it parsed. */
+    @SuppressWarnings("unchecked") // A message's parser makes messages of its own type.
+    public static <M extends Message> M parsed(M message) {
+        return (M) Bytes.parse(message.getParserForType(), message.toByteArray());
+    }
+
+    /** The record, in either form, without its structured document. */
+    public static ConfigDocument.Builder withoutDocument(ConfigDocument config) {
+        return config.toBuilder()
+                .clearDocument()
+                .setUnknownFields(config.getUnknownFields().toBuilder()
+                        .clearField(DOCUMENT)
+                        .build());
+    }
+
+    /** The entry of a whole journal row, with its config records in encoded form. */
+    public static AuditEntry entry(byte[] row) {
+        List<WireField> fields = WireField.split(UnsafeByteOperations.unsafeWrap(row));
+        if (fields.stream().noneMatch(EncodedDocuments::isConfigChange)) {
+            return Bytes.parse(AuditEntry.parser(), row);
+        }
+        AuditEntry.Builder entry = AuditEntry.newBuilder();
+        for (WireField field : fields) {
+            if (isConfigChange(field)) {
+                entry.addChanges(change(Objects.requireNonNull(field.content())));
+            } else {
+                field.mergeInto(entry);
+            }
+        }
+        return entry.build();
+    }
+
+    /** A change begins with its kind, after one byte each for the tag and the length. */
+    private static boolean isConfigChange(WireField field) {
+        ByteString change = field.contentOf(AuditEntry.CHANGES_FIELD_NUMBER);
+        return change != null && change.size() > 2 && change.substring(2).startsWith(CONFIG_KIND);
+    }
+
+    private static RecordChange change(ByteString encoded) {
+        RecordChange.Builder change = RecordChange.newBuilder();
+        for (WireField field : WireField.split(encoded)) {
+            ByteString before = field.contentOf(RecordChange.BEFORE_FIELD_NUMBER);
+            ByteString after = field.contentOf(RecordChange.AFTER_FIELD_NUMBER);
+            if (before != null) {
+                change.setBefore(record(before));
+            } else if (after != null) {
+                change.setAfter(record(after));
+            } else {
+                field.mergeInto(change);
+            }
+        }
+        return change.build();
+    }
+
+    /** An encoded {@link RegistryRecord}; a config record in it is in encoded form. */
+    public static RegistryRecord record(ByteString encoded) {
+        RegistryRecord.Builder record = RegistryRecord.newBuilder();
+        read(encoded, record, CONFIG, record::setConfig);
+        return record.build();
+    }
+
+    /** A row of the history table, with its record in encoded form. */
+    public static ConfigVersionRow version(byte[] row) {
+        ConfigVersionRow.Builder version = ConfigVersionRow.newBuilder();
+        read(UnsafeByteOperations.unsafeWrap(row), version, ConfigVersionRow.CONFIG_FIELD_NUMBER, version::setConfig);
+        return version.build();
+    }
+
+    private static void read(ByteString encoded, Message.Builder into, int number, Consumer<ConfigDocument> set) {
+        for (WireField field : WireField.split(encoded)) {
+            ByteString config = field.contentOf(number);
+            if (config == null) {
+                field.mergeInto(into);
+            } else {
+                set.accept(config(config));
+            }
+        }
+    }
+
+    /** The number of values in the documents of an entry that is in encoded form. */
+    public static long values(AuditEntry entry) {
+        long values = 0;
+        for (RecordChange change : entry.getChangesList()) {
+            values += values(change.getBefore().getConfig())
+                    + values(change.getAfter().getConfig());
+        }
+        return values;
+    }
+
+    private static long values(ConfigDocument config) {
+        long values = 0;
+        for (ByteString document : config.getUnknownFields().getField(DOCUMENT).getLengthDelimitedList()) {
+            values += count(document.newCodedInput(), Part.STRUCT);
+        }
+        return values;
+    }
+
+    /** The number of values in the document of a config record's row: objects, arrays and scalars, at any depth. */
+    public static long values(byte[] row) {
+        return count(CodedInputStream.newInstance(row), Part.RECORD);
+    }
+
+    /** The messages of which a document consists. */
+    private enum Part {
+        RECORD,
+        STRUCT,
+        MEMBER,
+        LIST,
+        VALUE;
+
+        /** The part that a field of this one holds, or null. */
+        @Nullable
+        Part inField(int number) {
+            return switch (this) {
+                case RECORD -> number == DOCUMENT ? STRUCT : null;
+                case STRUCT -> number == Struct.FIELDS_FIELD_NUMBER ? MEMBER : null;
+                case MEMBER -> number == 2 ? VALUE : null;
+                case LIST -> number == ListValue.VALUES_FIELD_NUMBER ? VALUE : null;
+                case VALUE ->
+                    switch (number) {
+                        case Value.STRUCT_VALUE_FIELD_NUMBER -> STRUCT;
+                        case Value.LIST_VALUE_FIELD_NUMBER -> LIST;
+                        default -> null;
+                    };
+            };
+        }
+    }
+
+    /** The depth is limited, because every stored document was parsed from a log entry. */
+    private static long count(CodedInputStream in, Part part) {
+        long values = part == Part.VALUE ? 1 : 0;
+        try {
+            for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+                Part inner = part.inField(WireFormat.getTagFieldNumber(tag));
+                if (inner == null || WireFormat.getTagWireType(tag) != WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                    in.skipField(tag);
+                } else {
+                    int limit = in.pushLimit(in.readRawVarint32());
+                    values += count(in, inner);
+                    in.popLimit(limit);
+                }
+            }
+        } catch (IOException e) {
+            throw new StorageException("an unreadable row", e);
+        }
+        return values;
+    }
+}

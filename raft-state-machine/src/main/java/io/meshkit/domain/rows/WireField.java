@@ -1,0 +1,68 @@
+package io.meshkit.domain.rows;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import io.meshkit.storage.StorageException;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One field of an encoded message, for reading or replacing a part of a message without parsing the rest.
+ *
+ * @param encoded the field with its tag
+ * @param content the bytes of a length-delimited field, without its tag and length; null for other fields
+ */
+public record WireField(
+        int number, ByteString encoded, @Nullable ByteString content) {
+    /**
+     * The fields of the message, in order. They share its bytes.
+     *
+     * @throws StorageException if the bytes are not a message
+     */
+    public static List<WireField> split(ByteString message) {
+        List<WireField> fields = new ArrayList<>();
+        CodedInputStream in = message.newCodedInput();
+        try {
+            for (int start = 0; !in.isAtEnd(); start = in.getTotalBytesRead()) {
+                int tag = in.readTag();
+                ByteString content = null;
+                if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
+                    int size = in.readRawVarint32();
+                    in.skipRawBytes(size);
+                    content = message.substring(in.getTotalBytesRead() - size, in.getTotalBytesRead());
+                } else {
+                    in.skipField(tag);
+                }
+                fields.add(new WireField(
+                        WireFormat.getTagFieldNumber(tag), message.substring(start, in.getTotalBytesRead()), content));
+            }
+        } catch (IOException e) {
+            throw new StorageException("an unreadable row", e);
+        }
+        return fields;
+    }
+
+    /** A length-delimited field with its tag. */
+    public static ByteString encode(int number, ByteString content) {
+        return EncodedParts.fieldThen(number, content.toByteArray(), ByteString.EMPTY);
+    }
+
+    /** The content if this is a length-delimited field with that number, otherwise null. */
+    public @Nullable ByteString contentOf(int wanted) {
+        return number == wanted ? content : null;
+    }
+
+    /** @throws StorageException if the field does not fit the message */
+    public void mergeInto(Message.Builder message) {
+        try {
+            message.mergeFrom(encoded);
+        } catch (InvalidProtocolBufferException e) {
+            throw new StorageException("an unreadable row", e);
+        }
+    }
+}
