@@ -350,4 +350,27 @@ class ImportExportTest {
         importing();
         Goldens.check("export.yaml", cli.run("mesh", "export").out());
     }
+
+    @Test
+    void upsert_replacesATextDocument() throws Exception {
+        registry.upgraded();
+        String mesh = "apiVersion: meshkit.io/v1\nkind: Mesh\nconfig: [{name: a, text: {format: text, content: %s}}]";
+        Files.writeString(file, mesh.formatted("first"));
+        assertThat(importing().out()).contains("1 created");
+        Files.writeString(file, mesh.formatted("second"));
+
+        assertThat(importing("--upsert").out()).contains("1 changed, 0 unchanged, 0 failed");
+    }
+
+    @Test
+    void exportOfAPeerWithAnInvalidTime_matchesThatPeer() throws Exception {
+        Peer.Builder peer = Peer.newBuilder().setId("p");
+        peer.getHealthBuilder().getReportedAtBuilder().setSeconds(1_798_000_000_000L);
+        RegisterPeerRequest.Builder request = RegisterPeerRequest.newBuilder().setPeer(peer);
+        request.getOptionsBuilder().setRequestId("earlier-release");
+        var unused = registry.answer(request.build());
+        Files.writeString(file, cli.run("mesh", "export").out());
+
+        assertThat(importing().out()).contains("0 changed, 1 unchanged, 0 failed");
+    }
 }

@@ -118,13 +118,7 @@ public final class Importer {
 
     private CompletableFuture<Placed> create(RecordKind kind, Message record) {
         Message creation = RecordVerbs.creationAnew(asCreated(record));
-        return (createsOnly
-                        ? verbs.send(
-                                creation,
-                                identified(creation).toBuilder()
-                                        .setIfNoneMatch("*")
-                                        .build())
-                        : ask(record, creation))
+        return (createsOnly ? createOnly(creation) : ask(record, creation))
                 .handle((response, failure) -> {
                     if (failure == null) {
                         return CompletableFuture.completedFuture(
@@ -135,6 +129,17 @@ public final class Importer {
                             : CompletableFuture.<Placed>failedFuture(failure);
                 })
                 .thenCompose(Function.identity());
+    }
+
+    /** It has its own request id, because the update that follows a refusal may be the same request. */
+    private CompletableFuture<Message> createOnly(Message creation) {
+        MutationOptions identified = identified(creation);
+        return verbs.send(
+                creation,
+                identified.toBuilder()
+                        .setRequestId(identified.getRequestId() + "-new")
+                        .setIfNoneMatch("*")
+                        .build());
     }
 
     /** The record to create first: a cluster that cannot be created in its state is created passive. */
