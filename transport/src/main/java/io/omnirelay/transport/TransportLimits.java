@@ -209,7 +209,7 @@ public final class TransportLimits {
         private int connectionsMax = 10_000;
         private int socketsMax = Integer.MAX_VALUE;
         private int handshakesPerAddress = Integer.MAX_VALUE;
-        private int requestsInFlightMax = 8_192;
+        private int requestsInFlightMax = (int) Math.min(8_192, Runtime.getRuntime().maxMemory() / (64 << 10));
         private int sessionCallsMax = 1_024;
         private int sessionFrameCallsMax = 256;
         private int unsentBytesMax = 8 << 20;
@@ -289,7 +289,10 @@ public final class TransportLimits {
             return this;
         }
 
-        /** Default 8,192; 1 to 1,048,576. See {@link TransportLimits#requestsInFlightMax()}. */
+        /**
+         * Default 8,192, or one for each 64 KiB of heap if that is less; 1 to 1,048,576. See
+         * {@link TransportLimits#requestsInFlightMax()}.
+         */
         public Builder requestsInFlightMax(int value) {
             range("requestsInFlightMax", value, 1, 1 << 20);
             this.requestsInFlightMax = value;

@@ -28,6 +28,7 @@ final class PortCall<Q, R> extends AbstractCall<Q, R> {
     private final ServerCall<Q, R> out;
     private final Metadata requestHeaders;
     private final CallStream stream;
+    private boolean messageWritten;
     private boolean statusWritten;
 
     private PortCall(
@@ -74,9 +75,18 @@ final class PortCall<Q, R> extends AbstractCall<Q, R> {
         @Override
         public void onCancel() {
             stream.ended(false);
-            // grpc-java keeps the last buffer of a unary response until the call is closed.
+            // After a deadline, grpc-java has only queued a reset, and keeps the unsent data until that is written.
+            stream.reset();
+            releaseResponse();
+        }
+    }
+
+    /** grpc-java keeps the last buffer of a unary response until the call is closed. */
+    private synchronized void releaseResponse() {
+        if (messageWritten && getMethodDescriptor().getType().serverSendsOneMessage()) {
             writeStatus(Status.CANCELLED, new Metadata());
         }
+        statusWritten = true;
     }
 
     @Override
@@ -94,6 +104,7 @@ final class PortCall<Q, R> extends AbstractCall<Q, R> {
     @Override
     protected synchronized void writeMessage(R message) {
         if (!statusWritten) {
+            messageWritten = true;
             out.sendMessage(message);
         }
     }

@@ -40,7 +40,8 @@ public final class RequestStreams {
         return new Choice(connection, answeredEarly);
     }
 
-    ClientPools pools() {
+    /** For the listeners of the transport; the result is not public API. */
+    public ClientPools pools() {
         return budget.pools();
     }
 

@@ -212,7 +212,7 @@ public final class Http3Listener {
     }
 
     private void initStream(QuicStreamChannel stream, ServerConnection connection) {
-        stream.pipeline().addFirst(new WriteCoalescer(), new StreamGuard(connection::streamBrokenOff));
+        stream.pipeline().addFirst(new WriteCoalescer(), new StreamGuard(connection::streamBrokenOff), new PartialHead(stream, streams.pools()));
         stream.pipeline()
                 .addLast(
                         new HeadTimeout(limits.headerTimeout()),

@@ -13,9 +13,9 @@ public record ClientPools(SharedPool requests, SharedPool streams) {
     }
 
     public static ClientPools of(long requestBytesMax, long streamBytesMax) {
-        // Requests that are in progress cannot be evicted. When they fill the pool, a connection that the reserve
-        // admits must not be evicted in their place.
+        // Requests that are in progress cannot be evicted, so one connection gets only half of their pool. When they
+        // fill it nevertheless, a connection that the reserve admits must not be evicted in their place.
         return new ClientPools(
-                new SharedPool(requestBytesMax, requestBytesMax / 128), new SharedPool(streamBytesMax, 0));
+                new SharedPool(requestBytesMax, requestBytesMax / 2, requestBytesMax / 128), new SharedPool(streamBytesMax, streamBytesMax, 0));
     }
 }

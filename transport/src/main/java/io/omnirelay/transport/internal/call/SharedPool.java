@@ -30,14 +30,19 @@ public final class SharedPool {
     private static final long SEARCH_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
     private final long capacity;
+    private final long holderMax;
     private final long protectedWeight;
     private final AtomicLong used = new AtomicLong();
     private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
     private volatile long nextSearchNanos = System.nanoTime();
 
-    /** @param protectedWeight the claims of a connection are not evicted while they weigh at most this much together */
-    public SharedPool(long capacity, long protectedWeight) {
+    /**
+     * @param holderMax       the most that one connection can hold in more than one claim
+     * @param protectedWeight the claims of a connection are not evicted while they weigh at most this much together
+     */
+    public SharedPool(long capacity, long holderMax, long protectedWeight) {
         this.capacity = capacity;
+        this.holderMax = holderMax;
         this.protectedWeight = protectedWeight;
     }
 
@@ -150,7 +155,8 @@ public final class SharedPool {
                 claims.remove(this);
                 return false;
             }
-            if (admits(capacity, used.get(), held.get()) || isAlone()) {
+            long own = held.get();
+            if ((admits(capacity, used.get(), own) && (own <= holderMax || own == now)) || isAlone()) {
                 return true;
             }
             change(-bytes);

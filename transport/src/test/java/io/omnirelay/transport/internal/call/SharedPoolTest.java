@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class SharedPoolTest {
-    private final SharedPool pool = new SharedPool(8_000, 0);
+    private final SharedPool pool = new SharedPool(8_000, 8_000, 0);
     private final AtomicLong greedy = new AtomicLong();
     private final AtomicLong modest = new AtomicLong();
     private final List<AtomicLong> evicted = new ArrayList<>();
@@ -41,6 +41,16 @@ class SharedPoolTest {
         assertThat(claim(greedy).tryAdd(100)).isFalse();
         assertThat(claim(greedy).tryAdd(10)).isTrue();
         assertThat(pool.used()).isEqualTo(7_000);
+    }
+
+    @Test
+    void holder_exceedsItsMaximumOnlyWithASingleClaim() {
+        SharedPool halved = new SharedPool(8_000, 4_000, 0);
+        assertThat(halved.claim(modest, 0, () -> {}).tryAdd(100)).isTrue();
+
+        assertThat(halved.claim(greedy, 0, () -> {}).tryAdd(5_000)).isTrue();
+        assertThat(halved.claim(greedy, 0, () -> {}).tryAdd(100)).isFalse();
+        assertThat(halved.claim(modest, 0, () -> {}).tryAdd(100)).isTrue();
     }
 
     @Test

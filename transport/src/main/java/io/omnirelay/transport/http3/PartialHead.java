@@ -1,0 +1,47 @@
+package io.omnirelay.transport.http3;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.omnirelay.transport.internal.call.ClientConnection;
+import io.omnirelay.transport.internal.call.ClientPools;
+import io.omnirelay.transport.internal.call.SharedPool.Claim;
+
+/**
+ * Charges the bytes that the codec buffers while a request's head is incomplete. Unlike in HTTP/2, all streams of a
+ * connection can be in that state at once. Sits below the codec, and leaves the pipeline when the head has arrived.
+ */
+final class PartialHead extends ChannelInboundHandlerAdapter {
+    private static final int READ_OVERHEAD_BYTES = 1 << 10;
+
+    private final Claim memory;
+
+    PartialHead(Channel stream, ClientPools pools) {
+        this.memory = ClientConnection.of(stream.parent(), pools)
+                .claimStream(() -> stream.eventLoop().execute(stream.pipeline()::close));
+        memory.awaitClient();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext ctx, Object msg) {
+        int bytes = msg instanceof ByteBuf buffer ? buffer.capacity() : 0;
+        ctx.fireChannelRead(msg);
+        if (ctx.pipeline().get(HeadTimeout.class) != null) {
+            memory.addOrEvict(bytes + READ_OVERHEAD_BYTES);
+        } else if (!ctx.isRemoved()) {
+            ctx.pipeline().remove(this);
+        }
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext ctx) {
+        memory.close();
+        ctx.fireChannelInactive();
+    }
+
+    @Override
+    public void handlerRemoved(ChannelHandlerContext ctx) {
+        memory.close();
+    }
+}
