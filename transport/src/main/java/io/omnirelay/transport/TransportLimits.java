@@ -209,7 +209,8 @@ public final class TransportLimits {
         private int connectionsMax = 10_000;
         private int socketsMax = Integer.MAX_VALUE;
         private int handshakesPerAddress = Integer.MAX_VALUE;
-        private int requestsInFlightMax = (int) Math.min(8_192, Runtime.getRuntime().maxMemory() / (64 << 10));
+        private int requestsInFlightMax =
+                (int) Math.min(8_192, Runtime.getRuntime().maxMemory() / (64 << 10));
         private int sessionCallsMax = 1_024;
         private int sessionFrameCallsMax = 256;
         private int unsentBytesMax = 8 << 20;

@@ -33,8 +33,8 @@ class CallEndsOnceTest {
             BehaveRequest.newBuilder().setText("x".repeat(150_000)).build().toByteArray();
 
     /** The limits are so low that later calls fail if earlier ones keep their places or their memory. */
-    private final CallProbe probe = new CallProbe(
-            TransportLimits.builder().requestsInFlightMax(2).requestBodyBytesInFlightMax(1 << 20));
+    private final CallProbe probe =
+            new CallProbe(TransportLimits.builder().requestsInFlightMax(2).requestBodyBytesInFlightMax(1 << 20));
 
     private record Fault(String behaviour, List<Status.Code> statuses, String end) {}
 

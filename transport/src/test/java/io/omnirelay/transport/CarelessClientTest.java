@@ -35,7 +35,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CarelessClientTest {
     private static final String INVALID_ARGUMENT = "3";
     private static final String RESOURCE_EXHAUSTED = "8";
-    private static final String SESSION = "/" + SessionServiceGrpc.getOpenMethod().getFullMethodName();
+    private static final String SESSION =
+            "/" + SessionServiceGrpc.getOpenMethod().getFullMethodName();
     private static final Duration SHORT = Duration.ofMillis(200);
     private static final Duration LONG = Duration.ofSeconds(30);
     private static final byte[] LARGE =
@@ -166,7 +167,12 @@ class CarelessClientTest {
     void unreadStream_isNotReady_andIsResetAfterItsClose(Transport transport) throws Exception {
         try (ProbeClient client = new ProbeClient(impatient, transport)) {
             String script = impatient.script("flood");
-            client.grpc(LibraryServiceGrpc.getWatchBooksMethod().getFullMethodName(), script, LONG.multipliedBy(9), 1, new byte[0]);
+            client.grpc(
+                    LibraryServiceGrpc.getWatchBooksMethod().getFullMethodName(),
+                    script,
+                    LONG.multipliedBy(9),
+                    1,
+                    new byte[0]);
             assertThat(impatient.end(script)).isEqualTo("onCancel");
             assertThat(impatient.events(script)).contains("ready false");
         }
@@ -236,9 +242,14 @@ class CarelessClientTest {
         try (ProbeClient client = new ProbeClient(small, transport)) {
             String script = small.script("answer");
             Status.Code status = client.grpc(
-                            LibraryServiceGrpc.getMergeMethod().getFullMethodName(), script, LONG, 2, request.toByteArray())
+                            LibraryServiceGrpc.getMergeMethod().getFullMethodName(),
+                            script,
+                            LONG,
+                            2,
+                            request.toByteArray())
                     .get(30, TimeUnit.SECONDS);
-            assertThat(status.value()).isEqualTo(ErrorCode.LIMIT_EXCEEDED.grpcStatus().code());
+            assertThat(status.value())
+                    .isEqualTo(ErrorCode.LIMIT_EXCEEDED.grpcStatus().code());
             assertThat(small.events(script)).doesNotContain("onMessage");
         }
     }

@@ -12,13 +12,15 @@ class TransportLimitsTest {
         TransportLimits limits = TransportLimits.defaults();
 
         assertThat(limits.requestBodyBytesMax()).isEqualTo(1 << 20);
-        assertThat(limits.requestBodyBytesInFlightMax()).isEqualTo(Runtime.getRuntime().maxMemory() / 8);
+        assertThat(limits.requestBodyBytesInFlightMax())
+                .isEqualTo(Runtime.getRuntime().maxMemory() / 8);
         assertThat(limits.streamBytesMax()).isEqualTo(Runtime.getRuntime().maxMemory() / 8);
         assertThat(limits.headerBytesMax()).isEqualTo(16 << 10);
         assertThat(limits.uriBytesMax()).isEqualTo(8 << 10);
         assertThat(limits.streamsPerConnectionMax()).isEqualTo(256);
         assertThat(limits.connectionsMax()).isEqualTo(10_000);
-        assertThat(limits.requestsInFlightMax()).isEqualTo(Math.min(8_192, Runtime.getRuntime().maxMemory() >> 16));
+        assertThat(limits.requestsInFlightMax())
+                .isEqualTo(Math.min(8_192, Runtime.getRuntime().maxMemory() >> 16));
         assertThat(limits.unsentBytesMax()).isEqualTo(8 << 20);
         assertThat(limits.handshakeTimeout()).isEqualTo(Duration.ofSeconds(10));
         assertThat(limits.headerTimeout()).isEqualTo(Duration.ofSeconds(10));

@@ -92,7 +92,17 @@ public final class GrpcListener {
             Executor executor)
             throws BindFailedException {
         return start(
-                loops, host, port, tls, limits, new BodyBudget(limits), events, services, health, reflectionGuard, executor);
+                loops,
+                host,
+                port,
+                tls,
+                limits,
+                new BodyBudget(limits),
+                events,
+                services,
+                health,
+                reflectionGuard,
+                executor);
     }
 
     /** As the other one, with a budget that other listeners share. */

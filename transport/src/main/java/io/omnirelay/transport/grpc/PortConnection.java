@@ -143,7 +143,8 @@ final class PortConnection extends Http2FrameListenerDecorator {
             http2.onError(
                     ctx,
                     false,
-                    Http2Exception.streamError(stream.id(), Http2Error.CANCEL, cause, "The server has reset the stream"));
+                    Http2Exception.streamError(
+                            stream.id(), Http2Error.CANCEL, cause, "The server has reset the stream"));
             // Netty would keep the unsent data until the reset is written, which the client can prevent.
             stream.close();
         }

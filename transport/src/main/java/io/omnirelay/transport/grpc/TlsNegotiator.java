@@ -40,7 +40,12 @@ final class TlsNegotiator implements InternalProtocolNegotiator.ProtocolNegotiat
     private final HandshakeQueue queue;
 
     /** @param executors one for each handshake, which checks certificates and signs instead of the I/O thread */
-    TlsNegotiator(SslContext tls, TransportLimits limits, ClientPools pools, TransportEvents events, Supplier<Executor> executors) {
+    TlsNegotiator(
+            SslContext tls,
+            TransportLimits limits,
+            ClientPools pools,
+            TransportEvents events,
+            Supplier<Executor> executors) {
         this.tls = tls;
         this.limits = limits;
         this.pools = pools;

@@ -5,3 +5,4 @@
 @NullMarked
 package io.omnirelay.transport.grpc;
 
+import org.jspecify.annotations.NullMarked;

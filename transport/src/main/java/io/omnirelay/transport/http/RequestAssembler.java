@@ -75,13 +75,21 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     private void begin(ChannelHandlerContext ctx, HttpRequest request) {
         RequestHead head = new RequestHead(
                 request.method().name(), RequestChecks.originForm(request.uri()), request.headers(), connection);
-        Channel link = connection.protocol() == Protocol.HTTP_1_1 ? ctx.channel() : ctx.channel().parent();
+        Channel link = connection.protocol() == Protocol.HTTP_1_1
+                ? ctx.channel()
+                : ctx.channel().parent();
         NettyExchange started = new NettyExchange(
-                ctx, head, limits, ClientConnection.of(link, budget.pools()), () -> answeredEarly.accept(ctx), this::evicted);
+                ctx,
+                head,
+                limits,
+                ClientConnection.of(link, budget.pools()),
+                () -> answeredEarly.accept(ctx),
+                this::evicted);
         exchange = started;
         // An idle connection of HTTP/1.1 must not keep the body of its last request.
         started.ended().thenRun(() -> exchange = exchange == started ? null : exchange);
-        started.chargeStream(ClientConnection.streamBytes(request.headers()) + request.uri().length());
+        started.chargeStream(
+                ClientConnection.streamBytes(request.headers()) + request.uri().length());
         Problem problem = RequestChecks.check(request, head, limits);
         if (problem != null) {
             handler.reject(started, problem);
@@ -144,7 +152,8 @@ final class RequestAssembler extends ChannelInboundHandlerAdapter {
     private static boolean charge(NettyExchange current, int fromBytes, int toBytes) {
         // The pool of requests does not count small ones, but many stalled ones add up.
         int small = Math.min(toBytes, ClientConnection.SMALL_REQUEST_BYTES) - fromBytes;
-        return (small <= 0 || current.chargeStream(small)) && current.requestMemory().tryAdd(toBytes - fromBytes);
+        return (small <= 0 || current.chargeStream(small))
+                && current.requestMemory().tryAdd(toBytes - fromBytes);
     }
 
     private void evicted(NettyExchange victim) {

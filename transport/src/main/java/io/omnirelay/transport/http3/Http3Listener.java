@@ -212,10 +212,15 @@ public final class Http3Listener {
     }
 
     private void initStream(QuicStreamChannel stream, ServerConnection connection) {
-        stream.pipeline().addFirst(new WriteCoalescer(), new StreamGuard(connection::streamBrokenOff), new PartialHead(stream, streams.pools()));
+        stream.pipeline()
+                .addFirst(
+                        new WriteCoalescer(),
+                        new StreamGuard(connection::streamBrokenOff),
+                        new PartialHead(stream, streams.pools()));
         stream.pipeline()
                 .addLast(
                         new HeadTimeout(limits.headerTimeout()),
+                        StreamErrors.INSTANCE,
                         new Http3FrameToHttpObjectCodec(true),
                         streams.handler(connection.info(), Http3Listener::answeredEarly));
     }

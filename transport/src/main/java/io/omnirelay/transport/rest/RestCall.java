@@ -46,7 +46,8 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
                 method,
                 timeout == null
                         ? Context.ROOT.withCancellation()
-                        : Context.ROOT.withDeadlineAfter(TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS, exchange.timer()),
+                        : Context.ROOT.withDeadlineAfter(
+                                TimeUnit.NANOSECONDS.convert(timeout), TimeUnit.NANOSECONDS, exchange.timer()),
                 executor,
                 exchange.requestMemory());
         this.binding = binding;

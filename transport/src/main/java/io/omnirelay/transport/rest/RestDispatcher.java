@@ -234,16 +234,8 @@ public final class RestDispatcher implements ExchangeHandler {
         String name = method.getMethodDescriptor().getFullMethodName();
         RestExchange rest = rest(exchange, answer, name);
         RestReply reply = binding.streams() ? new EventStreamReply(rest) : new UnaryReply(binding, rest);
-        RestCall<Q, R> call = new RestCall<>(
-                binding,
-                method,
-                exchange,
-                variables,
-                body,
-                rest.negotiated(),
-                reply,
-                timeout,
-                executor);
+        RestCall<Q, R> call =
+                new RestCall<>(binding, method, exchange, variables, body, rest.negotiated(), reply, timeout, executor);
         call.begin();
     }
 

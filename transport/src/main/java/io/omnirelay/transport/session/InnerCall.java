@@ -50,7 +50,9 @@ final class InnerCall<Q, R> extends AbstractCall<Q, R> {
                 call.getTimeoutNanos() <= 0
                         ? Context.ROOT.withCancellation()
                         : Context.ROOT.withDeadlineAfter(
-                                call.getTimeoutNanos(), TimeUnit.NANOSECONDS, session.service().deadlines()),
+                                call.getTimeoutNanos(),
+                                TimeUnit.NANOSECONDS,
+                                session.service().deadlines()),
                 session.service().executor(),
                 memory);
         this.session = session;

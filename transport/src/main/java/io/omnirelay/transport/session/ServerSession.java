@@ -250,7 +250,8 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
         return null;
     }
 
-    private void start(ServerMethodDefinition<?, ?> method, SessionCall request, List<SessionHeader> shared, long headerBytes) {
+    private void start(
+            ServerMethodDefinition<?, ?> method, SessionCall request, List<SessionHeader> shared, long headerBytes) {
         Claim memory = client.claimRequest(this::reset);
         memory.pin();
         // The serialized size includes fields that we do not know, which the headers may keep alive.
@@ -389,7 +390,9 @@ final class ServerSession extends ServerCall.Listener<SessionFrame> {
     }
 
     private boolean hasWork() {
-        return ((unsent.queued() > 0 || unsent.hasWritten()) && stream.isReady()) || (draining && !drainAnnounced) || isDone();
+        return ((unsent.queued() > 0 || unsent.hasWritten()) && stream.isReady())
+                || (draining && !drainAnnounced)
+                || isDone();
     }
 
     /** Everything is answered and nothing more will come, or be taken. */

@@ -41,7 +41,9 @@ public final class SessionMetadata {
         for (SessionHeader entry : entries) {
             String name = entry.getName();
             // grpc-java logs a warning with a stack trace for each key that is named "connection".
-            if (!MetadataText.isName(name) || name.equals("connection") || name.startsWith("grpc-") && !name.equals("grpc-status-details-bin")) {
+            if (!MetadataText.isName(name)
+                    || name.equals("connection")
+                    || name.startsWith("grpc-") && !name.equals("grpc-status-details-bin")) {
                 continue;
             }
             if (name.endsWith(Metadata.BINARY_HEADER_SUFFIX)) {

@@ -114,8 +114,8 @@ interface GrpcBoundsContract extends GrpcUnderTest {
                 .equals(InteropEmpty.getDefaultInstance()))) {
             for (int i = 0; i < 3; i++) {
                 assertThatThrownBy(() -> blocking().withCompression("gzip").unaryCall(bomb))
-                        .satisfies(e ->
-                                assertThat(Status.fromThrowable(e).getCode()).isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
+                        .satisfies(e -> assertThat(Status.fromThrowable(e).getCode())
+                                .isEqualTo(Status.Code.RESOURCE_EXHAUSTED));
                 bystander.awaitCalls();
             }
         } finally {

@@ -154,7 +154,10 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
         try {
             context = timeout == null
                     ? parent.withCancellation()
-                    : parent.withDeadlineAfter(GrpcTimeout.parse(timeout), TimeUnit.NANOSECONDS, context().executor());
+                    : parent.withDeadlineAfter(
+                            GrpcTimeout.parse(timeout),
+                            TimeUnit.NANOSECONDS,
+                            context().executor());
         } catch (IllegalArgumentException e) {
             refuse(Errors.toGrpc(RegistryException.of(
                     ErrorCode.INVALID_REQUEST, String.valueOf(e.getMessage()), "Send a timeout such as 5S or 250m")));
@@ -189,7 +192,9 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
      * not sending or not reading. A stream may last for days, and the service limits how many there are.
      */
     private void countInFlight() {
-        if (call == null || call.isClosed() || !call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+        if (call == null
+                || call.isClosed()
+                || !call.getMethodDescriptor().getType().serverSendsOneMessage()) {
             return;
         }
         counted = bridge.inFlight().tryBegin(input().client().calls());

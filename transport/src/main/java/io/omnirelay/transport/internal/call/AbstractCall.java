@@ -19,11 +19,10 @@ import io.meshkit.v1.ErrorDetail.Applied;
 import io.omnirelay.transport.CallScheduler;
 import io.omnirelay.transport.DeepMessages;
 import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.internal.call.PendingEvents.Event;
 import io.omnirelay.transport.internal.call.SharedPool.Claim;
 import java.io.IOException;
-import java.util.ArrayDeque;
 import java.util.Objects;
-import java.util.Queue;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
@@ -78,19 +77,11 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     private final Executor executor;
     private final Claim memory;
     private final AtomicReference<State> state = new AtomicReference<>(State.OPEN);
+    private final PendingEvents<Q> events;
     private volatile boolean delivered;
 
-    /** Is also the lock for the fields of this group, which say what the listener has yet to be told. */
-    private final Queue<Request<Q>> inbox = new ArrayDeque<>(2);
-
-    private boolean running = true;
-    private boolean startDue = true;
-    private boolean readyDue;
-    private boolean halfCloseDue;
-    private boolean endDue;
-    private boolean ended;
+    // Only the transport's reading thread uses this.
     private boolean received;
-    private long requested;
 
     // Only the steps use these, and they run one at a time.
     private ServerCall.@Nullable Listener<Q> listener;
@@ -108,6 +99,8 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         this.context = context;
         this.executor = CallScheduler.of(executor).forCall(this.method);
         this.memory = memory;
+        // A call whose deadline has passed is about to be aborted, so the service need not work on it.
+        this.events = new PendingEvents<>(() -> state.get() != State.OPEN || context.isCancelled());
     }
 
     // --- what a transport implements
@@ -174,19 +167,12 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
     }
 
     public final void receive(Request<Q> request) {
-        boolean surplus;
-        synchronized (inbox) {
-            surplus = received && method.getType().clientSendsOneMessage();
-            received = true;
-            if (!surplus && !isClosed()) {
-                inbox.add(request);
-            }
-        }
-        if (surplus) {
+        if (received && method.getType().clientSendsOneMessage()) {
             abort(invalid("The call has more than one request message"));
-        } else {
-            wake();
+        } else if (events.add(request)) {
+            dispatch();
         }
+        received = true;
     }
 
     /** Reports that the client will send nothing more. */
@@ -195,24 +181,18 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
             memory.pin();
         }
         memory.stopWaiting();
-        boolean missing;
-        synchronized (inbox) {
-            missing = !received && method.getType().clientSendsOneMessage();
-            halfCloseDue = !missing;
-        }
-        if (missing) {
+        if (!received && method.getType().clientSendsOneMessage()) {
             abort(invalid("The call has no request message"));
-        } else {
-            wake();
+        } else if (events.halfClose()) {
+            dispatch();
         }
     }
 
     /** Reports that {@link #isReady} may have become true. */
     public final void ready() {
-        synchronized (inbox) {
-            readyDue = true;
+        if (events.ready()) {
+            dispatch();
         }
-        wake();
     }
 
     /** Ends the call with an error that is not the service's. Does nothing if the call is closed. */
@@ -248,12 +228,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         } else {
             context.cancel(new CancellationException("The caller has cancelled the call or disconnected"));
         }
-        synchronized (inbox) {
-            endDue |= !ended;
-            ended = true;
-            inbox.clear();
-            return tryRun();
-        }
+        return events.end();
     }
 
     /** Returns true once the status is decided. */
@@ -322,13 +297,9 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         if (numMessages < 1) {
             throw new IllegalArgumentException("numMessages must be positive, is " + numMessages);
         }
-        synchronized (inbox) {
-            requested += numMessages;
-            if (!tryRun()) {
-                return;
-            }
+        if (events.request(numMessages)) {
+            dispatch();
         }
-        dispatch();
     }
 
     @Override
@@ -377,11 +348,7 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     private void finish(Status status, Metadata trailers) {
         memory.awaitClient();
-        if (isCancelled()) {
-            synchronized (inbox) {
-                inbox.clear();
-            }
-        }
+        events.dropRequests();
         try {
             writeStatus(status, trailers);
         } catch (RuntimeException | Error e) {
@@ -412,24 +379,6 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
 
     // --- the steps, which call the listener
 
-    private void wake() {
-        synchronized (inbox) {
-            if (!tryRun()) {
-                return;
-            }
-        }
-        dispatch();
-    }
-
-    /** Returns true if the caller must run the steps. Call this with the lock. */
-    private boolean tryRun() {
-        if (running || !(endDue || (!isClosed() && (readyDue || (inbox.isEmpty() ? halfCloseDue : requested > 0))))) {
-            return false;
-        }
-        running = true;
-        return true;
-    }
-
     private void dispatch() {
         try {
             executor.execute(this::runSteps);
@@ -444,9 +393,9 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         Throwable fatal = null;
         Context previous = context.attach();
         try {
-            for (Runnable step = nextStep(); step != null; step = nextStep()) {
+            for (Event event = events.next(); event != null; event = events.next()) {
                 try {
-                    step.run();
+                    run(event);
                 } catch (Throwable e) {
                     fatal = isFatal(e) ? e : fatal;
                     failed(e);
@@ -458,38 +407,20 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         throwIfFatal(fatal);
     }
 
-    private @Nullable Runnable nextStep() {
-        synchronized (inbox) {
-            if (endDue) {
-                endDue = false;
-                return this::notifyEnd;
-            }
-            // A call whose deadline has passed is about to be aborted, so the service need not work on it.
-            if (!isClosed() && !context.isCancelled()) {
-                if (startDue) {
-                    startDue = false;
-                    return () -> listener = Objects.requireNonNull(handler.startCall(this, requestHeaders()));
-                }
-                if (readyDue) {
-                    readyDue = false;
-                    return () -> listener().onReady();
-                }
-                if (requested > 0 && !inbox.isEmpty()) {
-                    requested--;
-                    Request<Q> request = inbox.remove();
-                    return () -> deliver(request);
-                }
-                if (halfCloseDue && inbox.isEmpty()) {
-                    halfCloseDue = false;
-                    return () -> listener().onHalfClose();
-                }
-            }
-            running = false;
-            return null;
+    private void run(Event event) {
+        switch (event) {
+            case START -> listener = Objects.requireNonNull(handler.startCall(this, requestHeaders()));
+            case READY -> listener().onReady();
+            case MESSAGE -> deliver(events.takeRequest());
+            case HALF_CLOSE -> listener().onHalfClose();
+            case END -> notifyEnd();
         }
     }
 
-    private void deliver(Request<Q> request) {
+    private void deliver(@Nullable Request<Q> request) {
+        if (request == null) {
+            return;
+        }
         Q message;
         try {
             message = request.parse();

@@ -16,6 +16,7 @@ public record ClientPools(SharedPool requests, SharedPool streams) {
         // Requests that are in progress cannot be evicted, so one connection gets only half of their pool. When they
         // fill it nevertheless, a connection that the reserve admits must not be evicted in their place.
         return new ClientPools(
-                new SharedPool(requestBytesMax, requestBytesMax / 2, requestBytesMax / 128), new SharedPool(streamBytesMax, streamBytesMax, 0));
+                new SharedPool(requestBytesMax, requestBytesMax / 2, requestBytesMax / 128),
+                new SharedPool(streamBytesMax, streamBytesMax, 0));
     }
 }

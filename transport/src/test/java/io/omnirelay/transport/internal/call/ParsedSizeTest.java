@@ -20,7 +20,8 @@ class ParsedSizeTest {
     void protobuf_countsObjects_alsoUnknownOnes_andThoseBeforeAnError() {
         ByteString truncated = EMPTY_VALUES.substring(0, EMPTY_VALUES.size() - 1);
 
-        assertThat(ParsedSize.ofProtobuf(EMPTY_VALUES, ListValue.getDescriptor())).isGreaterThan(32_000);
+        assertThat(ParsedSize.ofProtobuf(EMPTY_VALUES, ListValue.getDescriptor()))
+                .isGreaterThan(32_000);
         assertThat(ParsedSize.ofProtobuf(EMPTY_VALUES, Empty.getDescriptor())).isGreaterThan(32_000);
         assertThat(ParsedSize.ofProtobuf(truncated, ListValue.getDescriptor())).isGreaterThan(32_000);
     }
@@ -29,8 +30,11 @@ class ParsedSizeTest {
     void text_addsLittle_whateverItContains() {
         Value text = Value.newBuilder().setStringValueBytes(EMPTY_VALUES).build();
 
-        assertThat(ParsedSize.ofProtobuf(text.toByteString(), Value.getDescriptor())).isLessThan(200);
-        assertThat(ParsedSize.ofJson(("[\"\\\"" + "{},".repeat(1_000) + "\"]").getBytes(UTF_8))).isLessThan(200);
-        assertThat(ParsedSize.ofJson(("[\"\\\\\"," + "{},".repeat(1_000) + "0]").getBytes(UTF_8))).isGreaterThan(32_000);
+        assertThat(ParsedSize.ofProtobuf(text.toByteString(), Value.getDescriptor()))
+                .isLessThan(200);
+        assertThat(ParsedSize.ofJson(("[\"\\\"" + "{},".repeat(1_000) + "\"]").getBytes(UTF_8)))
+                .isLessThan(200);
+        assertThat(ParsedSize.ofJson(("[\"\\\\\"," + "{},".repeat(1_000) + "0]").getBytes(UTF_8)))
+                .isGreaterThan(32_000);
     }
 }

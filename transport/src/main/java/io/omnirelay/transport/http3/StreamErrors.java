@@ -1,0 +1,27 @@
+package io.omnirelay.transport.http3;
+
+import io.netty.channel.ChannelHandler.Sharable;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http3.Http3Exception;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a client's protocol violations out of the log. Netty answers them, and its next handler would log an error. */
+@Sharable
+final class StreamErrors extends ChannelInboundHandlerAdapter {
+    static final StreamErrors INSTANCE = new StreamErrors();
+
+    private static final Logger LOG = LoggerFactory.getLogger(StreamErrors.class);
+
+    private StreamErrors() {}
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+        if (cause instanceof Http3Exception) {
+            LOG.debug("A client has violated HTTP/3 on {}: {}", ctx.channel(), cause.getMessage());
+        } else {
+            ctx.fireExceptionCaught(cause);
+        }
+    }
+}
