@@ -124,7 +124,10 @@ final class NettyExchange implements Exchange {
 
     private void end(boolean sent) {
         streamMemory.close();
-        requestMemory.close();
+        // A call that is still working with the request closes the claim itself.
+        if (!requestMemory.isInUse()) {
+            requestMemory.close();
+        }
         answered.complete(true);
         ended.complete(sent);
     }

@@ -394,12 +394,14 @@ public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
         Context previous = context.attach();
         try {
             for (Event event = events.next(); event != null; event = events.next()) {
+                memory.setInUse(true);
                 try {
                     run(event);
                 } catch (Throwable e) {
                     fatal = isFatal(e) ? e : fatal;
                     failed(e);
                 }
+                memory.setInUse(false);
             }
         } finally {
             context.detach(previous);

@@ -350,6 +350,8 @@ public final class CallStream {
         } else {
             call.abort(call.overloaded(message));
         }
+        // Otherwise the claim would stay open until the client has read the status.
+        requestMemory.close();
     }
 
     private void streamEvicted() {

@@ -33,6 +33,10 @@ public final class SharedPool {
     private final long holderMax;
     private final long protectedWeight;
     private final AtomicLong used = new AtomicLong();
+
+    /** The bytes of evicted claims that their owners have not dropped yet. */
+    private final AtomicLong freeing = new AtomicLong();
+
     private final Set<Claim> claims = ConcurrentHashMap.newKeySet();
     private volatile long nextSearchNanos = System.nanoTime();
 
@@ -69,7 +73,7 @@ public final class SharedPool {
      *
      * @param held      the sum of the connection's claims in this pool
      * @param freeBytes the claim is not charged, and so cannot be refused, while it is at most this large
-     * @param evicted   frees the memory after the pool has closed the claim; runs on any thread and must not block
+     * @param evicted   arranges for the memory to be freed and the claim to be closed; must not block
      */
     public Claim claim(AtomicLong held, long freeBytes, Runnable evicted) {
         return new Claim(held, freeBytes, evicted);
@@ -90,7 +94,7 @@ public final class SharedPool {
                 if (used.get() <= target || candidate.weight() <= protectedWeight) {
                     break;
                 }
-                if (!candidate.claim().isAlone() && candidate.claim().close()) {
+                if (!candidate.claim().isAlone() && candidate.claim().takeAway()) {
                     victims.add(candidate.claim());
                 }
             }
@@ -127,7 +131,10 @@ public final class SharedPool {
         private final long freeBytes;
         private final Runnable evicted;
         private final AtomicLong amount = new AtomicLong();
+        private final AtomicLong evictedBytes = new AtomicLong();
+        private volatile boolean closed;
         private volatile boolean listed;
+        private volatile boolean inUse;
         private volatile boolean pinned;
         private volatile boolean waiting;
         private volatile long waitingSinceNanos;
@@ -155,12 +162,19 @@ public final class SharedPool {
                 claims.remove(this);
                 return false;
             }
-            long own = held.get();
-            if ((admits(capacity, used.get(), own) && (own <= holderMax || own == now)) || isAlone()) {
+            if (fits(now) || isAlone()) {
                 return true;
             }
             change(-bytes);
             return false;
+        }
+
+        private boolean fits(long bytes) {
+            long total = used.get();
+            long own = held.get();
+            // Eviction must not outrun the owners. Claims without a free part are new streams, which are always small.
+            boolean lagging = freeBytes > 0 && total + freeing.get() - capacity > capacity / 4;
+            return !lagging && admits(capacity, total, own) && (own <= holderMax || own == bytes);
         }
 
         /** Like {@link #tryAdd}, but evicts this claim if there is no room. */
@@ -168,7 +182,7 @@ public final class SharedPool {
             if (tryAdd(bytes)) {
                 return true;
             }
-            if (close()) {
+            if (takeAway()) {
                 evicted.run();
             }
             return false;
@@ -183,6 +197,15 @@ public final class SharedPool {
             pinned = true;
         }
 
+        /** Says whether a thread is working with the memory, which nothing can free meanwhile. */
+        public void setInUse(boolean value) {
+            inUse = value;
+        }
+
+        public boolean isInUse() {
+            return inUse;
+        }
+
         /** Records that from now on, only the client can bring the stream closer to its end. */
         public void awaitClient() {
             waitingSinceNanos = System.nanoTime();
@@ -195,17 +218,40 @@ public final class SharedPool {
             waiting = false;
         }
 
-        /** Releases everything. Returns false if the claim was already closed. */
-        public boolean close() {
-            long before = amount.getAndSet(CLOSED);
-            if (before == CLOSED) {
+        /** Releases everything. The owner must call this, also after an eviction. */
+        public void close() {
+            closed = true;
+            release();
+            settle();
+        }
+
+        /** Returns false if the claim was already closed or evicted. */
+        private boolean takeAway() {
+            long bytes = release();
+            if (bytes == CLOSED) {
                 return false;
             }
+            freeing.addAndGet(bytes);
+            evictedBytes.set(bytes);
+            if (closed) {
+                settle();
+            }
+            return true;
+        }
+
+        private void settle() {
+            if (evictedBytes.get() > 0) {
+                freeing.addAndGet(-evictedBytes.getAndSet(0));
+            }
+        }
+
+        private long release() {
+            long before = amount.getAndSet(CLOSED);
             charge(-charged(before));
             if (listed) {
                 claims.remove(this);
             }
-            return true;
+            return before;
         }
 
         long poolCapacity() {
@@ -244,7 +290,7 @@ public final class SharedPool {
 
         private long weight(long nowNanos) {
             long waited = waiting ? Math.max(0, nowNanos - waitingSinceNanos) / WAIT_UNIT_NANOS : 0;
-            return pinned ? 0 : charged(amount.get()) * (1 + waited);
+            return pinned || inUse ? 0 : charged(amount.get()) * (1 + waited);
         }
     }
 }

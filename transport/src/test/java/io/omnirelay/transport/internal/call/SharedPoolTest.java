@@ -54,6 +54,26 @@ class SharedPoolTest {
     }
 
     @Test
+    void memoryThatIsInUse_orEvictedButNotFreed_isNotGivenAway() {
+        Claim busy = claim(greedy);
+        busy.setInUse(true);
+        assertThat(busy.tryAdd(3_000)).isTrue();
+        List<Claim> claims = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            Claim claim = claim(new AtomicLong());
+            if (claim.tryAdd(1_000)) {
+                claims.add(claim);
+            }
+        }
+        assertThat(claims).hasSizeLessThanOrEqualTo(7);
+        assertThat(evicted).isNotEmpty().doesNotContain(greedy);
+
+        busy.close();
+        claims.forEach(Claim::close);
+        assertThat(pool.used()).isZero();
+    }
+
+    @Test
     void reserve_admitsOnlyHoldersOfLittle() {
         assertThat(SharedPool.admits(8_192, 7_168, 7_168)).isTrue();
         assertThat(SharedPool.admits(8_192, 7_169, 1_024)).isFalse();
