@@ -137,6 +137,12 @@ final class PortConnection extends Http2FrameListenerDecorator {
         }
 
         @Override
+        public int pausedBytes() {
+            // Frames that are already on their way are still passed on, and are charged then.
+            return 0;
+        }
+
+        @Override
         public void reset() {
             // Unlike a plain reset, a stream error makes grpc-java cancel the call.
             Exception cause = Status.CANCELLED.asException();

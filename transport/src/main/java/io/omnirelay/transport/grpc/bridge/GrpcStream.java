@@ -51,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: exactly one summary per stream, whatever ends it. Thread: event loop, unless said otherwise.
  */
 final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStream.Transport {
+    /** The flow-control window with which a stream starts, in HTTP/2 and by default in HTTP/3. */
+    private static final int STREAM_WINDOW_BYTES = 256 << 10;
+
     private final GrpcBridge bridge;
     private final ConnectionInfo connection;
     private final NegotiatedTransport negotiated;
@@ -218,6 +221,11 @@ final class GrpcStream extends ChannelInboundHandlerAdapter implements CallStrea
     @Override
     public void resume() {
         readOn();
+    }
+
+    @Override
+    public int pausedBytes() {
+        return STREAM_WINDOW_BYTES;
     }
 
     @Override

@@ -40,9 +40,6 @@ public final class CallStream {
     /** Flow control holds the client back while this many bytes of messages wait for the service. */
     private static final int READ_AHEAD_BYTES = 64 << 10;
 
-    /** What the layers below may buffer for a stream that is not being read. */
-    private static final int PAUSED_BYTES = 256 << 10;
-
     private static final int MESSAGE_OVERHEAD_BYTES = 128;
     private static final int INFLATE_CHUNK_BYTES = 2 << 10;
 
@@ -53,6 +50,9 @@ public final class CallStream {
     public interface Transport {
         /** Continues reading after {@link #wantsMore} has returned false. */
         void resume();
+
+        /** Returns how much the layers below may buffer until then. */
+        int pausedBytes();
 
         /** Resets the stream, and drops what is unsent. */
         void reset();
@@ -269,7 +269,7 @@ public final class CallStream {
             if (backlogBytes.get() < READ_AHEAD_BYTES) {
                 paused = false;
             } else {
-                requestMemory.addOrEvict(PAUSED_BYTES);
+                requestMemory.addOrEvict(transport.pausedBytes());
             }
         }
         return !paused;
@@ -278,7 +278,7 @@ public final class CallStream {
     private void resume() {
         if (paused && !closed) {
             paused = false;
-            requestMemory.subtract(PAUSED_BYTES);
+            requestMemory.subtract(transport.pausedBytes());
             transport.resume();
         }
     }
