@@ -60,6 +60,11 @@ public final class Rest implements AutoCloseable {
         }
     }
 
+    /** Trusts the quorum's CA. */
+    public SSLContext tls() {
+        return client.sslContext();
+    }
+
     private HttpRequest request(
             Duration timeout, String token, String method, String path, String body, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
