@@ -1,6 +1,5 @@
 package io.meshkit.domain;
 
-import io.meshkit.domain.records.ConfigKind;
 import io.meshkit.domain.records.ReplicationKind;
 import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.storage.WriteBatch;
@@ -48,15 +47,6 @@ public record Applied(
             int featureLevel,
             boolean replaced) {
         this(batch, outcomes, entries, entryBytes, featureLevel, replaced, 0, true);
-    }
-
-    /** For the watches, which print their events as JSON from these messages. */
-    public Applied withParsedDocuments() {
-        if (!hasChange(change -> change.getKind().equals(ConfigKind.CONFIG.name()))) {
-            return this;
-        }
-        List<AuditEntry> parsed = entries.stream().map(EncodedDocuments::parsed).toList();
-        return new Applied(batch, outcomes, parsed, entryBytes, featureLevel, replaced, firstCommand, isComplete);
     }
 
     /** Whether the entry made a matching change. Called for every entry, on the apply thread. */

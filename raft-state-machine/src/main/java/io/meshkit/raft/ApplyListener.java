@@ -22,7 +22,7 @@ public interface ApplyListener {
         if (applied.replaced()) {
             replaced(index);
         } else {
-            applied(index, applied.withParsedDocuments());
+            applied(index, applied);
         }
     }
 

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import io.meshkit.domain.rows.EncodedDocuments;
 import io.meshkit.jepsen.history.Event;
 import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
@@ -80,7 +81,7 @@ final class SimHistory {
     static JsonElement value(RegistryRecord record) {
         return switch (record.getRecordCase()) {
             case CONFIG ->
-                new JsonPrimitive(SimRequests.value(record.getConfig().getDocument()));
+                new JsonPrimitive(SimRequests.value(EncodedDocuments.parsed(record.getConfig()).getDocument()));
             case SHARD -> owner(record.getShard());
             default -> new JsonPrimitive(record.getRecordCase().name());
         };

@@ -150,7 +150,7 @@ public final class Journal {
     public static void scan(StoreView view, long from, long to, Reader reader) {
         try (Cursor cursor = view.scan(Tables.JOURNAL, RowKeys.journal(from), RowKeys.journal(to))) {
             while (cursor.next()) {
-                if (!reader.read(Bytes.parse(AuditEntry.parser(), JournalRows.whole(cursor.value())))) {
+                if (!reader.read(JournalRows.parse(cursor.value()))) {
                     return;
                 }
             }

@@ -5,6 +5,8 @@ import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.SequencedMap;
 import java.util.SequencedSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /** A queue in which identities take turns, and the elements of one identity keep their order. Not thread-safe. */
 final class FairQueue<T> {
@@ -15,10 +17,6 @@ final class FairQueue<T> {
 
     int size() {
         return size;
-    }
-
-    boolean isEmpty() {
-        return size == 0;
     }
 
     void add(String identity, T element) {
@@ -38,15 +36,21 @@ final class FairQueue<T> {
         }
     }
 
-    /** The queue must not be empty. */
-    T removeNext() {
-        Map.Entry<String, SequencedSet<T>> first = queues.pollFirstEntry();
-        T next = first.getValue().removeFirst();
-        size--;
-        if (!first.getValue().isEmpty()) {
-            queues.putLast(first.getKey(), first.getValue());
+    /** Removes the next element of the first identity that is eligible, or returns null if there is none. */
+    @Nullable
+    T removeNext(Predicate<String> eligible) {
+        for (Map.Entry<String, SequencedSet<T>> entry : queues.entrySet()) {
+            if (eligible.test(entry.getKey())) {
+                SequencedSet<T> own = queues.remove(entry.getKey());
+                T next = own.removeFirst();
+                size--;
+                if (!own.isEmpty()) {
+                    queues.putLast(entry.getKey(), own);
+                }
+                return next;
+            }
         }
-        return next;
+        return null;
     }
 
     /** The most elements that are served before a new one of this identity. */

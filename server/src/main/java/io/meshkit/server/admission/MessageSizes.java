@@ -33,8 +33,13 @@ public final class MessageSizes {
     }
 
     /** The heap that a message takes. A string can take two bytes for each of its encoded ones. */
-    public static long inHeap(Object message) {
-        return 2 * encoded(message) + (message instanceof Message parsed ? OBJECT_BYTES * objects(parsed) : 0);
+    static long inHeap(Object message) {
+        return 2 * encoded(message) + (message instanceof Message parsed ? ofObjects(parsed) : 0);
+    }
+
+    /** The heap that a message takes apart from the contents of its strings and bytes. */
+    public static long ofObjects(Message message) {
+        return OBJECT_BYTES * objects(message);
     }
 
     static long of(Metadata headers) {

@@ -1,6 +1,9 @@
 package io.meshkit.server.admission;
 
 import com.codahale.metrics.MetricRegistry;
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
+import org.jspecify.annotations.Nullable;
 import io.meshkit.api.RegistryException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -22,21 +25,26 @@ public final class TurnQueue {
     static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /**
+     * When a queue refuses calls, and how.
+     *
      * @param name       the label of its refusals
      * @param waitMaxMs  the longest wait, if that is less than half of the call's remaining time
      * @param retryMinMs with {@code retryMaxMs}, the range of the delay that a refusal asks for
      */
-    private record Policy(
-            String name,
-            IntSupplier runningMin,
-            IntSupplier runningMax,
-            long waitMaxMs,
-            long retryMinMs,
-            long retryMaxMs) {}
+    private record Patience(Refusals refusals, String name, long waitMaxMs, long retryMinMs, long retryMaxMs) {
+        RegistryException refusal(long retryMs) {
+            return refusals.jittered(
+                    name,
+                    "too many " + name + " are waiting on this node",
+                    Math.clamp(retryMs, retryMinMs, retryMaxMs));
+        }
+    }
 
-    private final Policy policy;
+    private final IntSupplier runningMin;
+    private final IntSupplier runningMax;
+    private final int identityRunningMax;
+    private final @Nullable Patience patience;
     private final LongSupplier nanoTime;
-    private final Refusals refusals;
 
     private final FairQueue<Turn> waiting = new FairQueue<>();
     private final WaitEstimate estimate = new WaitEstimate();
@@ -44,10 +52,24 @@ public final class TurnQueue {
     /** The oldest comes first. */
     private final SequencedSet<Turn> running = new LinkedHashSet<>();
 
-    private TurnQueue(Policy policy, LongSupplier nanoTime, MetricRegistry metrics) {
-        this.policy = policy;
+    private final Multiset<String> runningIdentities = HashMultiset.create();
+
+    private TurnQueue(
+            IntSupplier runningMin,
+            IntSupplier runningMax,
+            int identityRunningMax,
+            @Nullable Patience patience,
+            LongSupplier nanoTime) {
+        this.runningMin = runningMin;
+        this.runningMax = runningMax;
+        this.identityRunningMax = identityRunningMax;
+        this.patience = patience;
         this.nanoTime = nanoTime;
-        this.refusals = new Refusals(metrics);
+    }
+
+    /** For the steps of calls that have already begun, which wait for as long as their callers do. */
+    public static TurnQueue withoutRefusals(int runningMax, int identityRunningMax) {
+        return new TurnQueue(() -> runningMax, () -> runningMax, identityRunningMax, null, System::nanoTime);
     }
 
     /**
@@ -57,16 +79,17 @@ public final class TurnQueue {
      * @param runningMax enough to fill the log entries in flight and the next one
      */
     public static TurnQueue ofMutations(int runningMax, LongSupplier nanoTime, MetricRegistry metrics) {
-        Policy policy = new Policy("mutations", () -> MUTATIONS_RUNNING_MIN, () -> runningMax, 2_500, 500, 2_500);
-        TurnQueue queue = new TurnQueue(policy, nanoTime, metrics);
+        Patience patience = new Patience(new Refusals(metrics), "mutations", 2_500, 500, 2_500);
+        TurnQueue queue =
+                new TurnQueue(() -> MUTATIONS_RUNNING_MIN, () -> runningMax, Integer.MAX_VALUE, patience, nanoTime);
         metrics.registerGauge("meshkit_admission_mutations_waiting", queue::waiting);
         return queue;
     }
 
     /** Starts only a few lists, because one can cost a thousand times as much as another call. */
     static TurnQueue ofLists(IntSupplier runningMax, LongSupplier nanoTime, MetricRegistry metrics) {
-        return new TurnQueue(
-                new Policy("lists", runningMax, runningMax, Long.MAX_VALUE, 100, 2_000), nanoTime, metrics);
+        Patience patience = new Patience(new Refusals(metrics), "lists", Long.MAX_VALUE, 100, 2_000);
+        return new TurnQueue(runningMax, runningMax, Integer.MAX_VALUE, patience, nanoTime);
     }
 
     synchronized int waiting() {
@@ -75,7 +98,7 @@ public final class TurnQueue {
 
     /** The turn must be closed when the work has ended, or when its caller has gone. */
     public synchronized Turn join(String identity) {
-        int concurrency = Math.max(policy.runningMin().getAsInt(), running.size());
+        int concurrency = Math.max(runningMin.getAsInt(), running.size());
         Turn turn = new Turn(identity, estimate.waitMs(waiting.ahead(identity), concurrency));
         waiting.add(identity, turn);
         startNext();
@@ -84,26 +107,23 @@ public final class TurnQueue {
 
     private void startNext() {
         long now = nanoTime.getAsLong();
-        while (!waiting.isEmpty() && hasRoom(now)) {
-            Turn next = waiting.removeNext();
+        while (hasRoom(now)) {
+            Turn next = waiting.removeNext(identity -> runningIdentities.count(identity) < identityRunningMax);
+            if (next == null) {
+                return;
+            }
             if (next.started.complete(null)) {
                 next.sinceNanos = now;
                 running.add(next);
+                runningIdentities.add(next.identity);
             }
         }
     }
 
     private boolean hasRoom(long nowNanos) {
-        return running.size() < policy.runningMin().getAsInt()
-                || (running.size() < policy.runningMax().getAsInt()
+        return running.size() < runningMin.getAsInt()
+                || (running.size() < runningMax.getAsInt()
                         && nowNanos - running.getFirst().sinceNanos < SLOW_NANOS);
-    }
-
-    private RegistryException refusal(long retryMs) {
-        return refusals.jittered(
-                policy.name(),
-                "too many " + policy.name() + " are waiting on this node",
-                Math.clamp(retryMs, policy.retryMinMs(), policy.retryMaxMs()));
     }
 
     /** One call's place in the queue. */
@@ -122,19 +142,25 @@ public final class TurnQueue {
             return !started.isDone();
         }
 
+        /** Completes when the call may start, however long that takes. */
+        public CompletableFuture<Void> started() {
+            return started;
+        }
+
         /**
          * Completes when the call may start, or fails with OVERLOADED after at most half of the remaining time. It fails
          * immediately if the queue is expected to take longer than that.
          */
         public CompletableFuture<Void> started(long remainingMs) {
-            if (!isWaiting()) {
+            Patience limits = patience;
+            if (limits == null || !isWaiting()) {
                 return started;
             }
-            long waitMaxMs = Math.min(remainingMs / 2, policy.waitMaxMs());
+            long waitMaxMs = Math.min(remainingMs / 2, limits.waitMaxMs());
             return expectedWaitMs > waitMaxMs
-                    ? CompletableFuture.failedFuture(refusal(expectedWaitMs))
+                    ? CompletableFuture.failedFuture(limits.refusal(expectedWaitMs))
                     : started.orTimeout(waitMaxMs, TimeUnit.MILLISECONDS)
-                            .exceptionallyCompose(late -> CompletableFuture.failedFuture(refusal(expectedWaitMs)));
+                            .exceptionallyCompose(late -> CompletableFuture.failedFuture(limits.refusal(expectedWaitMs)));
         }
 
         @Override
@@ -144,6 +170,7 @@ public final class TurnQueue {
                 started.complete(null);
                 waiting.remove(identity, this);
                 if (running.remove(this)) {
+                    runningIdentities.remove(identity);
                     estimate.add(nanoTime.getAsLong() - sinceNanos);
                 }
                 startNext();

@@ -37,7 +37,7 @@ final class JournalSettings {
                             64 * KIB,
                             4L * 1024 * MIB,
                             "Maximum size of the watch buffer, in journal bytes; the encoded forms take up to four"
-                                    + " times as much.")
+                                    + " times as much. The node uses at most a 32nd of the heap, whatever this says.")
                     .whileRunning(),
             number(
                     "watch.catch-ups-max",

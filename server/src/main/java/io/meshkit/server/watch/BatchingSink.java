@@ -30,6 +30,11 @@ final class BatchingSink implements Sink {
     }
 
     @Override
+    public String identity() {
+        return receiver.identity();
+    }
+
+    @Override
     public void send(EncodedMessage message) {
         if (waitingBytes + message.bytes() > BYTES_MAX) {
             flush();

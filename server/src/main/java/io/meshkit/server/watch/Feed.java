@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: the revisions are contiguous and end at {@link #newest}. Thread: any number.
  */
 final class Feed {
+    /** An entry and its encoded forms take up to so many times its bytes. */
+    static final int HEAP_PER_BYTE = 4;
+
     private final int revisionsMax;
     private final LongSupplier bytesMax;
     /** Indexed by revision modulo its length. Read without the lock, so that no reader holds up the apply thread. */
@@ -26,7 +29,7 @@ final class Feed {
     private long bytes;
     private volatile long newest;
 
-    private record Held(FeedItem item, int bytes) {}
+    private record Held(FeedItem item, long bytes) {}
 
     Feed(int revisionsMax, LongSupplier bytesMax) {
         this.revisionsMax = revisionsMax;
@@ -39,14 +42,9 @@ final class Feed {
         return newest;
     }
 
-    /** @param entryBytes encoded size of each entry */
-    synchronized void add(List<AuditEntry> entries, List<Integer> entryBytes) {
-        for (int i = 0; i < entries.size(); i++) {
-            add(new Held(new FeedItem(entries.get(i)), entryBytes.get(i)));
-        }
-    }
-
-    private void add(Held held) {
+    /** @param weight what the entry counts for in the limit on bytes */
+    synchronized void add(AuditEntry entry, long weight) {
+        Held held = new Held(new FeedItem(entry), weight);
         FeedItem item = held.item();
         if (item.revision() <= newest) {
             return; // known already, from the state itself

@@ -8,6 +8,9 @@ interface Sink {
     /** False until the receiver has taken what was sent before. */
     boolean isReady();
 
+    /** The name of the caller. */
+    String identity();
+
     void send(EncodedMessage message);
 
     /** Nothing more is to be sent for now. */

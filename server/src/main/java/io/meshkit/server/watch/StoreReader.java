@@ -8,9 +8,11 @@ import io.meshkit.domain.query.HistoricalView;
 import io.meshkit.domain.query.InitialState;
 import io.meshkit.domain.query.WatchFilter;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.admission.TurnQueue;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Serves one watcher from the store: the next part of its initial state, or revisions that the feed no longer holds.
@@ -21,14 +23,19 @@ final class StoreReader {
     /** Journal rows per snapshot. */
     private static final int ROWS = 1_000;
 
+    /** A part ends with the row that reaches this size. */
+    private static final int PART_BYTES = 4 << 20;
+
     private static final long SHARED_STATE_BYTES = 8 << 20;
 
     private final Replica replica;
     private final Feed feed;
     private final SharedStates shared;
     private final WatchMetrics metrics;
+    private final TurnQueue turns;
 
-    StoreReader(Replica replica, Feed feed, WatchMetrics metrics) {
+    StoreReader(Replica replica, Feed feed, WatchMetrics metrics, TurnQueue turns) {
+        this.turns = turns;
         this.replica = replica;
         this.feed = feed;
         this.shared = new SharedStates(feed, SHARED_STATE_BYTES);
@@ -38,14 +45,26 @@ final class StoreReader {
     /** Reads until the receiver has enough, or until the feed has the next revision. */
     void serve(Watcher watcher) {
         while (watcher.isReady() && watcher.isStateMissing()) {
-            state(watcher);
+            inTurn(watcher, () -> state(watcher));
         }
         if (watcher.isReady() && !watcher.isStateMissing() && behind(watcher)) {
             metrics.catchUp();
         }
         while (watcher.isReady() && !watcher.isStateMissing() && behind(watcher)) {
-            try (StoreSnapshot snapshot = replica.snapshot()) {
-                changes(watcher, snapshot);
+            inTurn(watcher, () -> {
+                try (StoreSnapshot snapshot = replica.snapshot()) {
+                    changes(watcher, snapshot);
+                }
+            });
+        }
+    }
+
+    /** Each part takes a turn of its own, so that a long history does not keep other identities waiting. */
+    private void inTurn(Watcher watcher, Runnable part) {
+        try (TurnQueue.Turn turn = turns.join(watcher.identity())) {
+            turn.started().join();
+            if (watcher.isReady()) {
+                part.run();
             }
         }
     }
@@ -97,11 +116,12 @@ final class StoreReader {
             return;
         }
         long from = watcher.next();
+        AtomicLong bytes = new AtomicLong();
         Journal.scan(snapshot, from, Math.min(newest + 1, from + ROWS), entry -> {
             watcher.deliver(new FeedItem(entry), metrics);
-            return watcher.isReady();
+            return bytes.addAndGet(entry.getSerializedSize()) < PART_BYTES && watcher.isReady();
         });
-        if (watcher.next() == from && watcher.isReady()) {
+        if (bytes.get() == 0) {
             watcher.fail(RegistryException.of(
                     ErrorCode.CORRUPTION,
                     "revision " + from + " is missing from the journal",

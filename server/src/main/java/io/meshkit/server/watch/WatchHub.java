@@ -6,13 +6,15 @@ import io.meshkit.domain.Applied;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.admission.MessageSizes;
+import io.meshkit.server.admission.TurnQueue;
+import io.meshkit.v1.AuditEntry;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -22,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * All watches of a node: receives the applied entries, and lets the pumps send them to the watchers.
  *
  * <p>The apply thread only appends to the feed. Two pumps share the watchers. The store is read on other threads, at
- * most {@link WatchLimits#catchUpsMax} at a time. After a snapshot install the feed is empty, and all watchers continue
+ * most {@link WatchLimits#catchUpsMax} at a time, and identities take turns. After a snapshot install the feed is empty, and all watchers continue
  * from the journal. Thread: any number.
  */
 public final class WatchHub implements ApplyListener, AutoCloseable {
@@ -35,12 +37,13 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
      */
     static final int UNWATCHED_REVISIONS = 256;
 
+    private static final int SMALL_ENTRY_BYTES = 4 << 10;
+
     private final Supplier<WatchLimits> limits;
     private final WatchMetrics metrics;
     private final Feed feed;
     private final List<Pump> pumps = new ArrayList<>();
     private final AtomicInteger watchers = new AtomicInteger();
-    private final Semaphore catchUps;
     private volatile boolean replaced;
     private volatile boolean closed;
     private final Replica replica;
@@ -55,8 +58,7 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         this.executor = blocking;
         WatchLimits start = limits.get();
         this.feed = new Feed(start.bufferRevisionsMax(), () -> limits.get().bufferBytesMax());
-        this.reader = new StoreReader(replica, feed, metrics);
-        this.catchUps = new Semaphore(start.catchUpsMax());
+        this.reader = new StoreReader(replica, feed, metrics, TurnQueue.withoutRefusals(start.catchUpsMax(), start.catchUpsMax()));
         for (int i = 0; i < PUMPS; i++) {
             pumps.add(new Pump(this, i));
         }
@@ -72,8 +74,15 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     @Override
     public void applied(long index, Applied applied) {
         if (!applied.entries().isEmpty()) {
-            feed.add(applied.entries(), applied.entryBytes());
-            if (watchers.get() == 0) {
+            boolean watched = watchers.get() > 0;
+            for (int i = 0; i < applied.entries().size(); i++) {
+                AuditEntry entry = applied.entries().get(i);
+                int bytes = applied.entryBytes().get(i);
+                // Many short labels take far more memory than bytes. The few small entries without watchers do not matter.
+                boolean measure = watched || bytes > SMALL_ENTRY_BYTES;
+                feed.add(entry, measure ? Math.max(bytes, MessageSizes.ofObjects(entry) / Feed.HEAP_PER_BYTE) : bytes);
+            }
+            if (!watched) {
                 feed.trim(UNWATCHED_REVISIONS);
             }
             pumps.forEach(Pump::entryApplied);
@@ -160,7 +169,6 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
     }
 
     private void readNow(Watcher watcher, Pump pump) {
-        catchUps.acquireUninterruptibly();
         try {
             reader.serve(watcher);
         } catch (RuntimeException e) {
@@ -170,7 +178,6 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
             }
             watcher.fail(known);
         } finally {
-            catchUps.release();
             watcher.endReading();
             pump.wake(watcher);
         }

@@ -19,7 +19,7 @@ public record WatchLimits(
     public static WatchLimits of(ServerConfig.Watch config) {
         return new WatchLimits(
                 config.bufferRevisionsMax(),
-                config.bufferBytesMax(),
+                Math.min(config.bufferBytesMax(), Runtime.getRuntime().maxMemory() / 8 / Feed.HEAP_PER_BYTE),
                 config.catchUpsMax(),
                 Duration.ofMillis(config.bookmarkIntervalMs()));
     }

@@ -139,7 +139,7 @@ public final class WatchVerbs {
             ticket = hub.admit();
             WatchStarts.Begun begun =
                     starts.begin(rule, asked, Principal.current(), Deadline.ofCall(startTimeoutMs.getAsLong()));
-            Sink sink = new CallSink(call, Revalidation.current());
+            Sink sink = new CallSink(call, Principal.current().name(), Revalidation.current());
             Watcher begins = new Watcher(
                     begun.filter(),
                     begun.tokens(),
@@ -176,7 +176,7 @@ public final class WatchVerbs {
         }
     }
 
-    private record CallSink(ServerCall<Message, EncodedMessage> call, Revalidation rights) implements Sink {
+    private record CallSink(ServerCall<Message, EncodedMessage> call, String identity, Revalidation rights) implements Sink {
         @Override
         public boolean isReady() {
             return call.isReady() && !call.isCancelled();

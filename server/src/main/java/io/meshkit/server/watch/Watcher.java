@@ -92,6 +92,10 @@ final class Watcher {
         return filter;
     }
 
+    String identity() {
+        return sink.identity();
+    }
+
     /** The next revision to check. */
     long next() {
         return next;

@@ -67,6 +67,11 @@ final class RecordingSink implements Sink {
     }
 
     @Override
+    public String identity() {
+        return "tester";
+    }
+
+    @Override
     public void revalidate() {
         if (revoked != null) {
             throw revoked;

@@ -56,6 +56,9 @@ public interface Exchange {
     /** False while more is waiting to be sent than the transport likes to hold. */
     boolean isWritable();
 
+    /** Sets how many unsent bytes make it unwritable. Call this before the first write. */
+    default void setWritableThreshold(int bytes) {}
+
     /**
      * @param callback runs on an I/O thread whenever {@link #isWritable} turns true; replaces the one before
      */

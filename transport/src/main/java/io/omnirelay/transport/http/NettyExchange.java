@@ -47,7 +47,7 @@ final class NettyExchange implements Exchange {
     }
 
     /** A stream is not writable while this much is unsent. It is grpc-java's default. */
-    private static final int READY_BYTES = 32 << 10;
+    private volatile int readyBytes = 32 << 10;
 
     private final ChannelHandlerContext ctx;
     private final ClientConnection client;
@@ -257,8 +257,13 @@ final class NettyExchange implements Exchange {
     }
 
     @Override
+    public void setWritableThreshold(int bytes) {
+        readyBytes = bytes;
+    }
+
+    @Override
     public boolean isWritable() {
-        return unsentBytes.get() < READY_BYTES && ctx.channel().isWritable();
+        return unsentBytes.get() < readyBytes && ctx.channel().isWritable();
     }
 
     @Override
@@ -324,7 +329,7 @@ final class NettyExchange implements Exchange {
             if (!requestComplete) {
                 answeredEarly.run();
             }
-        } else if (unsent < READY_BYTES && unsent + part >= READY_BYTES) {
+        } else if (unsent < readyBytes && unsent + part >= readyBytes) {
             writable.run();
         }
     }

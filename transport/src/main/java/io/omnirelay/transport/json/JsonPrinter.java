@@ -57,8 +57,18 @@ final class JsonPrinter {
                 FieldDescriptor field = message.getDescriptorForType().findFieldByNumber(1);
                 single(field, message.getField(field));
             }
-            case NONE -> object(message);
+            case NONE -> object(withEncodedFieldsParsed(message));
         }
+    }
+
+    /**
+     * A service can keep a large field encoded among the unknown ones. Parsing it only here means that a response with
+     * many such fields holds one parsed field at a time.
+     */
+    private static MessageOrBuilder withEncodedFieldsParsed(MessageOrBuilder message) throws IOException {
+        return message instanceof Message built && built.getUnknownFields().getSerializedSize() > 0
+                ? built.getParserForType().parseFrom(built.toByteString())
+                : message;
     }
 
     private void object(MessageOrBuilder message) throws IOException {

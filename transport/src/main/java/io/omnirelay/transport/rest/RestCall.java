@@ -145,6 +145,11 @@ final class RestCall<Q, R> extends AbstractCall<Q, R> {
     }
 
     @Override
+    public void setOnReadyThreshold(int numBytes) {
+        exchange.setWritableThreshold(numBytes);
+    }
+
+    @Override
     public boolean isReady() {
         return !isClosed() && exchange.isWritable();
     }
