@@ -81,7 +81,8 @@ final class SimHistory {
     static JsonElement value(RegistryRecord record) {
         return switch (record.getRecordCase()) {
             case CONFIG ->
-                new JsonPrimitive(SimRequests.value(EncodedDocuments.parsed(record.getConfig()).getDocument()));
+                new JsonPrimitive(SimRequests.value(
+                        EncodedDocuments.parsed(record.getConfig()).getDocument()));
             case SHARD -> owner(record.getShard());
             default -> new JsonPrimitive(record.getRecordCase().name());
         };

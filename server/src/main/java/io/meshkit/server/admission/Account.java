@@ -30,7 +30,8 @@ final class Account {
     private volatile Rate rate;
 
     /** @param bucket null if there is no rate limit */
-    private record Rate(long opsPerSecond, long burstOps, @Nullable TokenBucket bucket) {
+    private record Rate(
+            long opsPerSecond, long burstOps, @Nullable TokenBucket bucket) {
         static Rate of(AdmissionLimits limits, long nowNanos) {
             long ops = limits.identityOpsPerSecond();
             long burst = limits.identityBurstOps();

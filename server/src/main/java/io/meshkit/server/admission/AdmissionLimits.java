@@ -52,7 +52,7 @@ public record AdmissionLimits(
                 config.xds().streamsMax(),
                 admission.memoryBytesMax() == 0 ? SIXTH_OF_THE_HEAP : admission.memoryBytesMax(),
                 admission.unsentBytesMax() == 0 ? SIXTH_OF_THE_HEAP : admission.unsentBytesMax(),
- admission.responseBytesMax());
+                admission.responseBytesMax());
     }
 
     /** The size of one pool. The reserves of calls are part of their limit, and all other reserves are added to it. */

@@ -68,7 +68,8 @@ final class ChargedUnaryCall<Q, R> extends ChargedCall<Q, R> {
     private static RegistryException dropped(RegistryException overloaded) {
         return new RegistryException(RegistryException.detail(
                         ErrorCode.DEADLINE_EXCEEDED,
-                        "the response was dropped, because " + overloaded.detail().getMessage(),
+                        "the response was dropped, because "
+                                + overloaded.detail().getMessage(),
                         "retry with the same request id to get the outcome")
                 .setRetryDelay(overloaded.detail().getRetryDelay())
                 .build());

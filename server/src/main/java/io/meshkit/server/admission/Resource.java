@@ -13,7 +13,8 @@ enum Resource {
             "send fewer or smaller requests at a time, or raise admission.memory-bytes-max",
             100),
     /** Bytes of responses that their clients have not received. */
-    RESPONSES("unsent", "unsent responses", "read the earlier responses first, or raise admission.unsent-bytes-max", 100),
+    RESPONSES(
+            "unsent", "unsent responses", "read the earlier responses first, or raise admission.unsent-bytes-max", 100),
     /** The part of those bytes that belongs to large lists. */
     LIST_RESPONSES(
             "bytes",

@@ -3,7 +3,6 @@ package io.meshkit.server.admission;
 import com.codahale.metrics.MetricRegistry;
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import org.jspecify.annotations.Nullable;
 import io.meshkit.api.RegistryException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -11,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets only a limited number of expensive calls run at a time. The others wait, identities take turns, and a call that
@@ -122,8 +122,7 @@ public final class TurnQueue {
 
     private boolean hasRoom(long nowNanos) {
         return running.size() < runningMin.getAsInt()
-                || (running.size() < runningMax.getAsInt()
-                        && nowNanos - running.getFirst().sinceNanos < SLOW_NANOS);
+                || (running.size() < runningMax.getAsInt() && nowNanos - running.getFirst().sinceNanos < SLOW_NANOS);
     }
 
     /** One call's place in the queue. */
@@ -160,7 +159,8 @@ public final class TurnQueue {
             return expectedWaitMs > waitMaxMs
                     ? CompletableFuture.failedFuture(limits.refusal(expectedWaitMs))
                     : started.orTimeout(waitMaxMs, TimeUnit.MILLISECONDS)
-                            .exceptionallyCompose(late -> CompletableFuture.failedFuture(limits.refusal(expectedWaitMs)));
+                            .exceptionallyCompose(
+                                    late -> CompletableFuture.failedFuture(limits.refusal(expectedWaitMs)));
         }
 
         @Override

@@ -19,7 +19,7 @@ final class JournalSettings {
                             1,
                             1_000_000,
                             "Open watches on this node, which one identity may use up. Beyond that, only the reserves"
- + " are left.")
+                                    + " are left.")
                     .whileRunning(),
             number(
                             "watch.buffer-revisions-max",

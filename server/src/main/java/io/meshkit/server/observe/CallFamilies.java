@@ -20,7 +20,9 @@ final class CallFamilies {
                     .by("verb"),
             gauge("meshkit_admission_calls", "Calls in progress."),
             gauge("meshkit_admission_calls_max", "Maximum number of calls in progress."),
-            gauge("meshkit_admission_memory_bytes", "Heap that is charged for requests, calls, watches and xDS streams."),
+            gauge(
+                    "meshkit_admission_memory_bytes",
+                    "Heap that is charged for requests, calls, watches and xDS streams."),
             gauge("meshkit_admission_memory_bytes_max", "Limit on that heap, without the reserves."),
             gauge("meshkit_admission_unsent_bytes", "Size of the responses that their callers have not received."),
             gauge("meshkit_admission_unsent_bytes_max", "Limit on those responses, without the reserves."),
@@ -35,7 +37,7 @@ final class CallFamilies {
             counter(
                             "meshkit_admission_refused_total",
                             "Calls refused by a limit: rate, identity, node, cpu, mutations, lists, watches, xds,"
- + " probes, memory, unsent or bytes.")
+                                    + " probes, memory, unsent or bytes.")
                     .by("limit"),
             counter("meshkit_access_denied_total", "Refused attempts.").by("code"),
             counter(

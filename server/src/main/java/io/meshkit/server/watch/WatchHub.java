@@ -8,9 +8,9 @@ import io.meshkit.raft.ApplyListener;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.admission.MessageSizes;
 import io.meshkit.server.admission.TurnQueue;
-import io.meshkit.v1.AuditEntry;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.v1.AuditEntry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Executor;
@@ -58,7 +58,8 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
         this.executor = blocking;
         WatchLimits start = limits.get();
         this.feed = new Feed(start.bufferRevisionsMax(), () -> limits.get().bufferBytesMax());
-        this.reader = new StoreReader(replica, feed, metrics, TurnQueue.withoutRefusals(start.catchUpsMax(), start.catchUpsMax()));
+        this.reader = new StoreReader(
+                replica, feed, metrics, TurnQueue.withoutRefusals(start.catchUpsMax(), start.catchUpsMax()));
         for (int i = 0; i < PUMPS; i++) {
             pumps.add(new Pump(this, i));
         }
@@ -78,7 +79,8 @@ public final class WatchHub implements ApplyListener, AutoCloseable {
             for (int i = 0; i < applied.entries().size(); i++) {
                 AuditEntry entry = applied.entries().get(i);
                 int bytes = applied.entryBytes().get(i);
-                // Many short labels take far more memory than bytes. The few small entries without watchers do not matter.
+                // Many short labels take far more memory than bytes. The few small entries without watchers do not
+                // matter.
                 boolean measure = watched || bytes > SMALL_ENTRY_BYTES;
                 feed.add(entry, measure ? Math.max(bytes, MessageSizes.ofObjects(entry) / Feed.HEAP_PER_BYTE) : bytes);
             }

@@ -176,7 +176,8 @@ public final class WatchVerbs {
         }
     }
 
-    private record CallSink(ServerCall<Message, EncodedMessage> call, String identity, Revalidation rights) implements Sink {
+    private record CallSink(ServerCall<Message, EncodedMessage> call, String identity, Revalidation rights)
+            implements Sink {
         @Override
         public boolean isReady() {
             return call.isReady() && !call.isCancelled();

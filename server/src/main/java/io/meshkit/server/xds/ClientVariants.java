@@ -15,8 +15,8 @@ final class ClientVariants {
     private final Cache<Object, EncodedResource> cache = CacheBuilder.newBuilder()
             .concurrencyLevel(1)
             .maximumWeight(Runtime.getRuntime().maxMemory() / 32)
-            .<Object, EncodedResource>weigher(
-                    (key, resource) -> ENTRY_BYTES + 2 * resource.body().getValue().size())
+            .<Object, EncodedResource>weigher((key, resource) ->
+                    ENTRY_BYTES + 2 * resource.body().getValue().size())
             .build();
 
     EncodedResource get(Object key, Supplier<EncodedResource> encoder) {

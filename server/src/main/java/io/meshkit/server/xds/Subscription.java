@@ -94,7 +94,8 @@ final class Subscription {
             versions.forEach((name, version) -> {
                 if (wants(name)) {
                     String known = shared(name);
-                    held.put(known, EncodedResource.withoutBody(known, Ascii.truncate(version, VERSION_LENGTH_MAX, "")));
+                    held.put(
+                            known, EncodedResource.withoutBody(known, Ascii.truncate(version, VERSION_LENGTH_MAX, "")));
                     owed.remove(name);
                 }
             });
@@ -114,7 +115,8 @@ final class Subscription {
         for (Set<String> each : List.of(held.keySet(), marked, owed, refusals.keySet())) {
             each.removeIf(name -> !wants(name));
         }
-        unanswered.replaceAll((nonce, sent) -> sent.stream().filter(this::wants).map(this::shared).toList());
+        unanswered.replaceAll((nonce, sent) ->
+                sent.stream().filter(this::wants).map(this::shared).toList());
         countText();
         if (Math.max(names.size(), owed.size()) > NAMES_MAX
                 || subscribe.stream().anyMatch(name -> name.length() > NAME_LENGTH_MAX)) {

@@ -133,7 +133,8 @@ public final class XdsService implements AutoCloseable {
         Map<ResourceType, Set<String>> names = new EnumMap<>(ResourceType.class);
         for (String service : services) {
             Resolution resolution = catalog.service(service);
-            ServiceResources now = resolution == null ? null : new ServiceResources(resolution.orWithSuspects(), variants);
+            ServiceResources now =
+                    resolution == null ? null : new ServiceResources(resolution.orWithSuspects(), variants);
             ServiceResources before = now == null ? next.remove(service) : next.put(service, now);
             for (ResourceType type : ResourceType.values()) {
                 ServiceResources.changed(type, before, now)

@@ -7,8 +7,8 @@ import io.grpc.stub.StreamObserver;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.domain.services.Place;
-import io.meshkit.server.discovery.ServiceClient;
 import io.meshkit.server.admission.Permit;
+import io.meshkit.server.discovery.ServiceClient;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.omnirelay.transport.Errors;
 import java.util.EnumMap;
@@ -36,7 +36,12 @@ final class XdsStream implements StreamObserver<byte[]> {
     private String client = "";
     private boolean ended;
 
-    XdsStream(XdsService service, Protocol protocol, ServerCallStreamObserver<byte[]> call, StreamRights rights, Permit permit) {
+    XdsStream(
+            XdsService service,
+            Protocol protocol,
+            ServerCallStreamObserver<byte[]> call,
+            StreamRights rights,
+            Permit permit) {
         this.service = service;
         this.protocol = protocol;
         this.call = call;

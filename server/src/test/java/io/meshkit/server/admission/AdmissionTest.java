@@ -23,7 +23,8 @@ class AdmissionTest {
     }
 
     private static AdmissionLimits limits(long ops, long burst, int identityCalls, int calls, int reservedPercent) {
-        return new AdmissionLimits(ops, burst, identityCalls, calls, reservedPercent, 1, 100, 100, 1 << 30, 1 << 30, 1 << 30);
+        return new AdmissionLimits(
+                ops, burst, identityCalls, calls, reservedPercent, 1, 100, 100, 1 << 30, 1 << 30, 1 << 30);
     }
 
     private static Permit admit(Admission admission, String who, CallKind kind) {

@@ -87,7 +87,8 @@ class UnsentResponsesTest {
 
     private void fillWithUnreadResponses(String identity) {
         for (int i = 0; i < 8; i++) {
-            assertThat(answer(identity, ConfigServiceGrpc.getGetConfigMethod(), MIB)).isNull();
+            assertThat(answer(identity, ConfigServiceGrpc.getGetConfigMethod(), MIB))
+                    .isNull();
         }
     }
 
@@ -96,24 +97,29 @@ class UnsentResponsesTest {
         fillWithUnreadResponses("slow");
 
         assertThat(answer("slow", ConfigServiceGrpc.getGetConfigMethod(), MIB)).isEqualTo(ErrorCode.OVERLOADED);
-        assertThat(answer("slow", ConfigServiceGrpc.getGetConfigMethod(), 10_000)).isNull();
+        assertThat(answer("slow", ConfigServiceGrpc.getGetConfigMethod(), 10_000))
+                .isNull();
         assertThat(answer("other", ConfigServiceGrpc.getGetConfigMethod(), MIB)).isNull();
         assertThat(admission.total(Resource.CALLS)).isZero();
     }
 
     @Test
     void lists_haveALimitOfTheirOwn() {
-        assertThat(answer("slow", ConfigServiceGrpc.getListConfigMethod(), 3 * MIB)).isNull();
+        assertThat(answer("slow", ConfigServiceGrpc.getListConfigMethod(), 3 * MIB))
+                .isNull();
 
-        assertThat(answer("slow", ConfigServiceGrpc.getListConfigMethod(), 2 * MIB)).isEqualTo(ErrorCode.OVERLOADED);
-        assertThat(answer("slow", ConfigServiceGrpc.getGetConfigMethod(), 2 * MIB)).isNull();
+        assertThat(answer("slow", ConfigServiceGrpc.getListConfigMethod(), 2 * MIB))
+                .isEqualTo(ErrorCode.OVERLOADED);
+        assertThat(answer("slow", ConfigServiceGrpc.getGetConfigMethod(), 2 * MIB))
+                .isNull();
     }
 
     @Test
     void responseOfAMutation_isDroppedLast_andNeverReportedAsNotApplied() {
         fillWithUnreadResponses("slow");
 
-        assertThat(answer("slow", ConfigServiceGrpc.getPutConfigMethod(), 3 * MIB)).isNull();
+        assertThat(answer("slow", ConfigServiceGrpc.getPutConfigMethod(), 3 * MIB))
+                .isNull();
         assertThat(answer("slow", ConfigServiceGrpc.getPutConfigMethod(), 3 * MIB))
                 .isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
     }
@@ -144,7 +150,8 @@ class UnsentResponsesTest {
 
         frozen.sendMessage(of(MIB));
 
-        assertThat(watch("other", new Client(WatchServiceGrpc.getWatchMethod())).isReady()).isTrue();
+        assertThat(watch("other", new Client(WatchServiceGrpc.getWatchMethod())).isReady())
+                .isTrue();
         assertThat(healthy.isReady()).isFalse();
         assertThat(frozenClient.error).isEqualTo(ErrorCode.OVERLOADED);
         frozen.ended();

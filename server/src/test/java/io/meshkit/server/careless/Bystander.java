@@ -66,7 +66,10 @@ final class Bystander {
         Struct document = Requests.document(
                 Value.newBuilder().setStringValue(++writes + "x".repeat(10_000)).build());
         as(ConfigServiceGrpc.newBlockingStub(channel))
-                .putConfig(PutConfigRequest.newBuilder().setName(NAME).setDocument(document).build());
+                .putConfig(PutConfigRequest.newBuilder()
+                        .setName(NAME)
+                        .setDocument(document)
+                        .build());
         var read = as(ConfigServiceGrpc.newBlockingStub(session))
                 .getConfig(GetConfigRequest.newBuilder().setName(NAME).build());
         assertThat(read.getConfig().getDocument()).isEqualTo(document);

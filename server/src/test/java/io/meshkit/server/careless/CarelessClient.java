@@ -113,7 +113,11 @@ final class CarelessClient implements AutoCloseable {
     }
 
     private static byte[] framed(byte[] message) {
-        return ByteBuffer.allocate(5 + message.length).put((byte) 0).putInt(message.length).put(message).array();
+        return ByteBuffer.allocate(5 + message.length)
+                .put((byte) 0)
+                .putInt(message.length)
+                .put(message)
+                .array();
     }
 
     private Map<String, String> headers(String method, String path, Habit habit) {
@@ -176,7 +180,9 @@ final class CarelessClient implements AutoCloseable {
         if (episode.habit() == Habit.SENDS_AFTER_THE_DEADLINE) {
             headers.put("x-meshkit-timeout", "1ms");
         }
-        Message body = route.bodyField() == null ? request : (Message) route.bodyField().read(request);
+        Message body = route.bodyField() == null
+                ? request
+                : (Message) route.bodyField().read(request);
         byte[] bytes = route.body().isEmpty() || body == null ? new byte[0] : payload(episode, body);
         if (!route.body().isEmpty()) {
             headers.put("content-type", "application/x-protobuf");
@@ -190,7 +196,8 @@ final class CarelessClient implements AutoCloseable {
     }
 
     private void overSession(RawConnection connection, Episode episode, int calls) throws InterruptedException {
-        ByteString payload = ByteString.copyFrom(payload(episode, episode.requests().getFirst()));
+        ByteString payload =
+                ByteString.copyFrom(payload(episode, episode.requests().getFirst()));
         int callsPerFrame = Math.max(1, (512 << 10) / (payload.size() + 100));
         List<byte[]> frames = new ArrayList<>();
         for (int first = 1; first <= calls; first += callsPerFrame) {
@@ -212,7 +219,10 @@ final class CarelessClient implements AutoCloseable {
     }
 
     private static SessionHeader header(String name, String value) {
-        return SessionHeader.newBuilder().setName(name).setValue(ByteString.copyFromUtf8(value)).build();
+        return SessionHeader.newBuilder()
+                .setName(name)
+                .setValue(ByteString.copyFromUtf8(value))
+                .build();
     }
 
     /** This uses a real client, which cancels a call if the habit is one that it does not allow. */
@@ -221,7 +231,8 @@ final class CarelessClient implements AutoCloseable {
                 .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
                 .setFullMethodName(episode.fullMethodName())
                 .build();
-        List<byte[]> messages = episode.requests().stream().map(each -> payload(episode, each)).toList();
+        List<byte[]> messages =
+                episode.requests().stream().map(each -> payload(episode, each)).toList();
         CountDownLatch unanswered = new CountDownLatch(episode.calls());
         for (int i = 0; i < episode.calls(); i++) {
             if (i % CALLS_PER_CONNECTION == 0) {

@@ -72,7 +72,8 @@ class CarelessClientIT {
             token = grant("careless");
             String other = grant("bystander");
             bystander = new Bystander(quorum.channel(NODE), session(other), rest, other);
-            idle = Await.every(100).until(this::gauges, now -> now.stream().allMatch(gauge -> gauge.matches(".* 0(\\.0)?")));
+            idle = Await.every(100)
+                    .until(this::gauges, now -> now.stream().allMatch(gauge -> gauge.matches(".* 0(\\.0)?")));
             assertThat(idle).hasSize(9);
 
             Episodes episodes = new Episodes(SEED);
@@ -122,9 +123,14 @@ class CarelessClientIT {
                     .isLessThan(32 * MIB + diskBytes + 2 * sent + 4 * MIB * changes);
         } catch (Exception | AssertionError e) {
             throw new AssertionError(
-                    "seed " + SEED + ", " + episodes + "\n" + quorum.process(NODE).output(), e);
+                    "seed " + SEED + ", " + episodes + "\n"
+                            + quorum.process(NODE).output(),
+                    e);
         }
-        System.out.printf("%6d ms  %s%n", (System.nanoTime() - began) / 1_000_000, episodes.size() == 1 ? episodes.getFirst() : episodes.size() + " episodes");
+        System.out.printf(
+                "%6d ms  %s%n",
+                (System.nanoTime() - began) / 1_000_000,
+                episodes.size() == 1 ? episodes.getFirst() : episodes.size() + " episodes");
     }
 
     private void whileTheBystanderWorks(Callable<Void> task) throws Exception {
@@ -162,7 +168,9 @@ class CarelessClientIT {
 
     private String get(String path) throws Exception {
         HttpResponse<String> response = rest.call(QuorumFiles.ADMIN_TOKEN, "GET", path, "");
-        assertThat(response.statusCode()).as(() -> path + ": " + response.body()).isEqualTo(200);
+        assertThat(response.statusCode())
+                .as(() -> path + ": " + response.body())
+                .isEqualTo(200);
         return response.body();
     }
 

@@ -53,7 +53,8 @@ final class Episodes {
 
     /** Stores the records that the other episodes refer to. */
     List<Episode> setUp() {
-        Struct large = Requests.document(Value.newBuilder().setStringValue(requests.text(500_000)).build());
+        Struct large = Requests.document(
+                Value.newBuilder().setStringValue(requests.text(500_000)).build());
         return List.of(
                 once(put("small", Struct.getDefaultInstance())),
                 once(put("large", large)),
@@ -89,8 +90,9 @@ final class Episodes {
                 .setName("text")
                 .setText(ConfigText.newBuilder().setContent(requests.text(500_000)))
                 .build();
-        TransactionOperation emptyPatch =
-                TransactionOperation.newBuilder().setPatchConfig(emptyPatch("dense")).build();
+        TransactionOperation emptyPatch = TransactionOperation.newBuilder()
+                .setPatchConfig(emptyPatch("dense"))
+                .build();
         Peer peer = Peer.newBuilder()
                 .setId("careless")
                 .setRole("careless")
@@ -102,7 +104,9 @@ final class Episodes {
                 .setContent(Requests.nestedYaml())
                 .build();
         return List.of(
-                once(TransactRequest.newBuilder().addAllOperations(Collections.nCopies(256, emptyPatch)).build()),
+                once(TransactRequest.newBuilder()
+                        .addAllOperations(Collections.nCopies(256, emptyPatch))
+                        .build()),
                 once(text.toBuilder().setText(yaml).build()),
                 once(RegisterPeerRequest.newBuilder().setPeer(peer).build()),
                 episode(emptyPatch("large"), Transport.SESSION, Habit.READS, 150),
@@ -143,7 +147,10 @@ final class Episodes {
     }
 
     private static PatchConfigRequest emptyPatch(String name) {
-        return PatchConfigRequest.newBuilder().setName(name).setPatch(Struct.getDefaultInstance()).build();
+        return PatchConfigRequest.newBuilder()
+                .setName(name)
+                .setPatch(Struct.getDefaultInstance())
+                .build();
     }
 
     private static Message watch(String name) {

@@ -55,8 +55,21 @@ final class RawConnection implements AutoCloseable {
         socket.setSSLParameters(parameters);
         socket.getOutputStream().write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(ISO_8859_1));
         int window = reads ? 1 << 30 : 0;
-        write(SETTINGS, 0, 0, ByteBuffer.allocate(6).putShort(INITIAL_WINDOW_SIZE).putInt(window).array());
-        write(WINDOW_UPDATE, 0, 0, ByteBuffer.allocate(4).putInt(Integer.MAX_VALUE - DEFAULT_WINDOW).array());
+        write(
+                SETTINGS,
+                0,
+                0,
+                ByteBuffer.allocate(6)
+                        .putShort(INITIAL_WINDOW_SIZE)
+                        .putInt(window)
+                        .array());
+        write(
+                WINDOW_UPDATE,
+                0,
+                0,
+                ByteBuffer.allocate(4)
+                        .putInt(Integer.MAX_VALUE - DEFAULT_WINDOW)
+                        .array());
         Thread.ofPlatform().daemon().start(this::receive);
     }
 
@@ -149,7 +162,10 @@ final class RawConnection implements AutoCloseable {
 
     private void write(int type, int flags, int stream, byte[] payload) {
         ByteBuffer frame = ByteBuffer.allocate(9 + payload.length);
-        frame.putInt(payload.length << 8 | type).put((byte) flags).putInt(stream).put(payload);
+        frame.putInt(payload.length << 8 | type)
+                .put((byte) flags)
+                .putInt(stream)
+                .put(payload);
         try {
             socket.getOutputStream().write(frame.array());
         } catch (IOException e) {

@@ -28,7 +28,17 @@ final class Requests {
 
     /** A request is rarely accepted without these fields. */
     private static final Set<String> ESSENTIAL = Set.of(
-            "name", "id", "peer", "role", "namespace", "shard", "shard_id", "scope", "candidate_id", "operations", "ttl");
+            "name",
+            "id",
+            "peer",
+            "role",
+            "namespace",
+            "shard",
+            "shard_id",
+            "scope",
+            "candidate_id",
+            "operations",
+            "ttl");
 
     private static final int DEPTH_MAX = 4;
 
@@ -58,7 +68,9 @@ final class Requests {
         return switch (type.getFullName()) {
             case "google.protobuf.Struct" -> document();
             case "google.protobuf.Timestamp" ->
-                Timestamp.newBuilder().setSeconds(extreme() ? number() : 1_800_000_000).build();
+                Timestamp.newBuilder()
+                        .setSeconds(extreme() ? number() : 1_800_000_000)
+                        .build();
             case "google.protobuf.Duration" ->
                 Duration.newBuilder().setSeconds(extreme() ? number() : 600).build();
             default -> fields(type, depth);
@@ -85,7 +97,8 @@ final class Requests {
             UnknownFieldSet.Field unknown = UnknownFieldSet.Field.newBuilder()
                     .addLengthDelimited(ByteString.copyFromUtf8(text(100_000)))
                     .build();
-            message.setUnknownFields(UnknownFieldSet.newBuilder().addField(999, unknown).build());
+            message.setUnknownFields(
+                    UnknownFieldSet.newBuilder().addField(999, unknown).build());
         }
         return message.build();
     }
@@ -108,8 +121,7 @@ final class Requests {
     }
 
     private long number() {
-        return pick(List.of(
-                -1L, 500L, 1_800_000_000_000L, (long) Integer.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE));
+        return pick(List.of(-1L, 500L, 1_800_000_000_000L, (long) Integer.MAX_VALUE, Long.MAX_VALUE, Long.MIN_VALUE));
     }
 
     private String extremeText() {
@@ -141,7 +153,8 @@ final class Requests {
 
     /** Within the limit on documents, and many times as large once it is parsed. */
     static Struct denseDocument() {
-        Value empty = Value.newBuilder().setStructValue(Struct.getDefaultInstance()).build();
+        Value empty =
+                Value.newBuilder().setStructValue(Struct.getDefaultInstance()).build();
         ListValue.Builder items = ListValue.newBuilder().addAllValues(Collections.nCopies(170_000, empty));
         return document(Value.newBuilder().setListValue(items).build());
     }

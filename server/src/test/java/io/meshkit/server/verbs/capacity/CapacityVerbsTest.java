@@ -38,7 +38,8 @@ class CapacityVerbsTest {
     @TempDir
     Path directory;
 
-    private static final AdmissionLimits LIMITS = new AdmissionLimits(50, 100, 7, 20, 10, 1, 10, 10, 1 << 20, 1 << 20, 1 << 20);
+    private static final AdmissionLimits LIMITS =
+            new AdmissionLimits(50, 100, 7, 20, 10, 1, 10, 10, 1 << 20, 1 << 20, 1 << 20);
 
     private final FakeReplica replica = new FakeReplica();
     private final Admission admission = new Admission(() -> LIMITS, () -> 0, new MetricRegistry());
