@@ -134,7 +134,7 @@ public record ClientContext(
             throw new IllegalArgumentException(what + " must be a mapping");
         }
         for (Object key : map.keySet()) {
-            if (!known.contains(key)) {
+            if (key == null || !known.contains(key)) {
                 throw new IllegalArgumentException(what + " has the unknown key " + key);
             }
         }

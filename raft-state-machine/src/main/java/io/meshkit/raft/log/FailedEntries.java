@@ -1,6 +1,7 @@
 package io.meshkit.raft.log;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.UnsafeByteOperations;
 import io.meshkit.domain.RegistryStateMachine;
@@ -38,6 +39,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class FailedEntries {
     private static final Logger LOG = LoggerFactory.getLogger(FailedEntries.class);
+
+    private static final int DEPTH_MAX = 256;
     private static final String FILE = "applying";
     private static final String SKIP_PREFIX = "skip-entry-";
     private static final int FILE_BYTES = 32 << 10;
@@ -141,7 +144,10 @@ public final class FailedEntries {
     public static LogEntry parse(Set<String> skipped, StoreView store, long index, ByteBuffer entry)
             throws IOException {
         if (skipped.isEmpty() || !skipped.contains(SKIP_PREFIX + index)) {
-            return LogEntry.parseFrom(entry);
+            // A region replicates documents that 0.3.0 accepted, which are deeper here than protobuf allows by default.
+            CodedInputStream in = CodedInputStream.newInstance(entry);
+            in.setRecursionLimit(DEPTH_MAX);
+            return LogEntry.parseFrom(in);
         }
         if (StateRows.commandsApplied(store, index) > 0) {
             throw new IllegalStateException("log entry " + index + " cannot be skipped, because this member has"

@@ -14,7 +14,6 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetBindingRequest;
 import io.meshkit.v1.GetPeerRequest;
 import io.meshkit.v1.ListBindingsRequest;
-import io.omnirelay.transport.WireForm;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -83,12 +82,18 @@ public final class Rights {
             throw e;
         }
         RecordKind<?> kind = kindOf(record);
-        if (kind == null
-                || !covers(
-                        grants, rule, kind, (Message) WireForm.whole(response).getField(record))) {
+        if (kind == null || !covers(grants, rule, kind, recordOf(response, record, kind))) {
             throw deny(grants, refusal, rule);
         }
         return response;
+    }
+
+    /** Does not parse a config document, which could take 50 times the memory of the response. */
+    private static Message recordOf(Message response, FieldDescriptor record, RecordKind<?> kind) {
+        var rows = response.getUnknownFields().getField(record.getNumber()).getLengthDelimitedList();
+        return rows.isEmpty()
+                ? (Message) response.getField(record)
+                : kind.read(rows.getFirst().toByteArray());
     }
 
     private boolean mayKnowMissing(Grants grants, VerbRule rule, Message request) {

@@ -41,7 +41,8 @@ final class FairQueue<T> {
     T removeNext(Predicate<String> eligible) {
         for (Map.Entry<String, SequencedSet<T>> entry : queues.entrySet()) {
             if (eligible.test(entry.getKey())) {
-                SequencedSet<T> own = queues.remove(entry.getKey());
+                SequencedSet<T> own = entry.getValue();
+                queues.remove(entry.getKey());
                 T next = own.removeFirst();
                 size--;
                 if (!own.isEmpty()) {

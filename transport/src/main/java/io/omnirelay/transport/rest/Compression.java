@@ -43,7 +43,7 @@ final class Compression {
         double identity = 0;
         double others = 0;
         for (String coding : String.join(",", acceptEncoding).split(",")) {
-            String[] parts = coding.trim().toLowerCase(Locale.ROOT).split(";");
+            String[] parts = coding.trim().toLowerCase(Locale.ROOT).split(";", -1);
             double quality = MediaTypes.weight(parts);
             switch (parts[0].trim()) {
                 case "gzip", "x-gzip" -> gzip = Math.max(gzip, quality);

@@ -19,7 +19,7 @@ final class MediaTypes {
         if (contentType == null || contentType.isBlank()) {
             return Encoding.JSON;
         }
-        String[] parts = contentType.toLowerCase(Locale.ROOT).split(";");
+        String[] parts = contentType.toLowerCase(Locale.ROOT).split(";", -1);
         for (int i = 1; i < parts.length; i++) {
             String parameter = parts[i].replace("\"", "").trim();
             if (parameter.startsWith("charset=") && !parameter.equals("charset=utf-8")) {
@@ -63,7 +63,7 @@ final class MediaTypes {
         int bestRank = -1;
         double result = 0;
         for (String range : String.join(",", accept).split(",")) {
-            String[] parts = range.trim().toLowerCase(Locale.ROOT).split(";");
+            String[] parts = range.trim().toLowerCase(Locale.ROOT).split(";", -1);
             String name = parts[0].trim();
             int rank = name.equals(type) ? 2 : name.equals(group) ? 1 : name.equals("*/*") ? 0 : -1;
             if (rank > bestRank) {

@@ -137,8 +137,9 @@ public final class ConfigTrees {
                 case END_ARRAY -> reader.endArray();
                 case BEGIN_OBJECT -> reader.beginObject();
                 case END_OBJECT -> reader.endObject();
-                case NAME -> reader.nextName();
-                case STRING, NUMBER -> reader.nextString();
+                case NAME, STRING, NUMBER -> {
+                    String unused = next == JsonToken.NAME ? reader.nextName() : reader.nextString();
+                }
                 case BOOLEAN, NULL, END_DOCUMENT -> reader.skipValue();
             }
         } while (depth > 0);
