@@ -115,6 +115,11 @@ public final class StateRows {
         return partial.getIndex() == index ? partial.getCommands() : 0;
     }
 
+    /** Whether the view shows only the first commands of a log entry. */
+    public static boolean hasPartialEntry(StoreView view) {
+        return view.get(Tables.META, PARTIAL_KEY) != null;
+    }
+
     /** @param commands 0 once the entry is complete */
     static void putCommandsApplied(Overlay overlay, long index, int commands) {
         if (commands == 0) {

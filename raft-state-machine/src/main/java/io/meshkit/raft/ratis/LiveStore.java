@@ -1,11 +1,14 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.storage.ForwardingView;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreSnapshot;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +20,9 @@ import java.util.function.Consumer;
  * <p>Thread: reads and snapshots any; {@link #replace} and {@link #close} one at a time.
  */
 final class LiveStore implements AutoCloseable {
+    /** Held while a checkpoint is taken, and from the first part of an entry to its last. */
+    private final ReentrantLock wholeEntries = new ReentrantLock(true);
+
     private volatile Generation current;
 
     /** @param afterClose runs once this first store is closed */
@@ -47,6 +53,40 @@ final class LiveStore implements AutoCloseable {
             work.accept(generation.store);
         } finally {
             generation.release();
+        }
+    }
+
+    /** Delays checkpoints until {@link #endParts}. The apply thread calls this before it writes a part. */
+    void beginParts() {
+        if (!wholeEntries.isHeldByCurrentThread()) {
+            wholeEntries.lock();
+        }
+    }
+
+    /** Does nothing if the entry was written at once. */
+    void endParts() {
+        if (wholeEntries.isHeldByCurrentThread()) {
+            wholeEntries.unlock();
+        }
+    }
+
+    /**
+     * Writes a checkpoint between two entries. If it held only a part of one, version 0.3.0 would decide the commands
+     * of that part again.
+     *
+     * @throws StorageException also if a restart has interrupted an entry that is not complete yet
+     */
+    void checkpoint(Path directory) {
+        wholeEntries.lock();
+        try {
+            use(store -> {
+                if (StateRows.hasPartialEntry(store)) {
+                    throw new StorageException("a log entry is applied only in part; try again");
+                }
+                store.checkpoint(directory);
+            });
+        } finally {
+            wholeEntries.unlock();
         }
     }
 

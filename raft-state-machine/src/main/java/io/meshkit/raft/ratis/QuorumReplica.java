@@ -358,7 +358,7 @@ public final class QuorumReplica implements RatisReplica {
     @Override
     public void checkpoint(Path directory) throws IOException {
         try {
-            core.live().use(store -> store.checkpoint(directory));
+            core.live().checkpoint(directory);
         } catch (StorageException e) {
             throw new IOException("the checkpoint could not be written to " + directory, e);
         }

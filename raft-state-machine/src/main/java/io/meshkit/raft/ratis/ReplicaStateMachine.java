@@ -1,5 +1,6 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.domain.Applied;
 import io.meshkit.domain.LogPosition;
 import io.meshkit.domain.RegistryStateMachine;
 import io.meshkit.raft.AppliedParts;
@@ -230,21 +231,30 @@ final class ReplicaStateMachine extends BaseStateMachine {
             throw new IllegalStateException("the entry has format " + entry.getFormat() + ", this version knows "
                     + RegistryStateMachine.LOG_FORMAT + ": a newer version must apply it");
         }
-        List<CommandOutcome> outcomes = AppliedParts.apply(parts.state(), store, entry, position, part -> {
-            if (part.isComplete()) {
-                AppliedRow.put(part.batch(), position);
-            }
-            data.holds(part.featureLevel());
-            store.write(part.batch());
-            if (part.isComplete()) {
-                applied(position);
-                progress.addAppliedBytes(logged.getLogData().size());
-            }
-            parts.listener().entry(position.index(), part);
-            progress.publish(part);
-        });
+        List<CommandOutcome> outcomes;
+        try {
+            outcomes = AppliedParts.apply(parts.state(), store, entry, position, part -> write(part, position, logged));
+        } finally {
+            live.endParts();
+        }
         failed.end(position.index());
         proposed.applied(logged, outcomes);
+    }
+
+    private void write(Applied part, LogPosition position, StateMachineLogEntryProto logged) throws IOException {
+        if (part.isComplete()) {
+            AppliedRow.put(part.batch(), position);
+        } else {
+            live.beginParts();
+        }
+        data.holds(part.featureLevel());
+        live.writer().write(part.batch());
+        if (part.isComplete()) {
+            applied(position);
+            progress.addAppliedBytes(logged.getLogData().size());
+        }
+        parts.listener().entry(position.index(), part);
+        progress.publish(part);
     }
 
     private void applied(LogPosition position) {
