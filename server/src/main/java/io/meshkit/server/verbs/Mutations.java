@@ -136,7 +136,8 @@ public final class Mutations {
     }
 
     private CommandOutcome propose(Command command, Deadline deadline, long lingerMs, boolean hasTurn) {
-        return budget.refusal(command, hasTurn).orElseGet(() -> proposals.submitOnce(command, deadline, lingerMs));
+        return budget.refusal(command, hasTurn, () -> barrier.confirm(deadline))
+                .orElseGet(() -> proposals.submitOnce(command, deadline, lingerMs));
     }
 
     private CommandOutcome inTurns(Command command, Deadline deadline, CostlyTurns.Attempt attempt) {

@@ -47,8 +47,23 @@ public final class BudgetCheck {
         this.clock = clock;
     }
 
-    /** The outcome that refuses or postpones the valid command; empty if it may be proposed. */
-    public Optional<CommandOutcome> refusal(Command command, boolean mayBeCostly) {
+    /**
+     * The outcome that refuses or postpones the valid command; empty if it may be proposed.
+     *
+     * @param catchUp waits until this node has applied all that was committed before; runs only ahead of a refusal
+     */
+    public Optional<CommandOutcome> refusal(Command command, boolean mayBeCostly, Runnable catchUp) {
+        Optional<CommandOutcome> refusal = refusal(command, mayBeCostly);
+        if (refusal.isEmpty() || refusal.get().getPostponed()) {
+            return refusal;
+        }
+        // A refusal says "not applied", but a node that lags may not have seen an earlier attempt yet.
+        catchUp.run();
+        return refusal(command, mayBeCostly);
+    }
+
+    /** The same, by the state that this node has now. */
+    Optional<CommandOutcome> refusal(Command command, boolean mayBeCostly) {
         if (hasBudget) {
             return Optional.empty();
         }

@@ -42,9 +42,13 @@ class BudgetCheckTest {
     }
 
     private void apply(Message request) {
+        apply(command(request, "root"));
+    }
+
+    private void apply(Command command) {
         LogEntry entry = LogEntry.newBuilder()
                 .setFormat(RegistryStateMachine.LOG_FORMAT)
-                .addCommands(command(request, "root"))
+                .addCommands(command)
                 .build();
         store.write(machine.apply(store, entry, new LogPosition(1, commands)).batch());
     }
@@ -89,6 +93,14 @@ class BudgetCheckTest {
                 .build());
 
         assertThat(check.refusal(patches(256, "a"), false)).isEmpty();
+    }
+
+    @Test
+    void nodeThatLags_doesNotRefuseACommandThatWasApplied() {
+        Command applied = patches(16, "a");
+        assertThat(check.refusal(applied, true, () -> {})).isPresent();
+
+        assertThat(check.refusal(applied, true, () -> apply(applied))).isEmpty();
     }
 
     @Test
