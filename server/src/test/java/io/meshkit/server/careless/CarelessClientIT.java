@@ -77,8 +77,14 @@ class CarelessClientIT {
             assertThat(idle).hasSize(9);
 
             Episodes episodes = new Episodes(SEED);
+            play(episodes.setUp());
+            for (Episodes.Refusal refusal : Episodes.refusals()) {
+                play(List.of(refusal.episode()));
+                String rpc = refusal.episode().method().getName();
+                assertThat(get("/metrics").lines().filter(line -> line.startsWith("meshkit_requests_total{verb=\"" + rpc + "\"")))
+                        .anyMatch(line -> line.contains(refusal.code().name()));
+            }
             for (int round = 0; round < ROUNDS; round++) {
-                play(episodes.setUp());
                 for (Episode product : episodes.products(round)) {
                     play(List.of(product));
                 }
@@ -88,6 +94,8 @@ class CarelessClientIT {
                 for (int i = 0; i < FLOODS_PER_ROUND; i++) {
                     play(List.of(episodes.flood()));
                 }
+                // The generated calls may have changed or deleted the records.
+                play(episodes.setUp());
             }
 
             assertEveryRecordCanBeListed();

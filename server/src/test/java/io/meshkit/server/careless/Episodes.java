@@ -8,6 +8,7 @@ import com.google.protobuf.Value;
 import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryRequest;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.server.careless.Episode.Habit;
 import io.meshkit.server.careless.Episode.Transport;
 import io.meshkit.server.verbs.Contract;
@@ -82,14 +83,8 @@ final class Episodes {
         return new Episode(method, request, requests.pick(TRANSPORTS), habit, Math.min(calls, affordable));
     }
 
-    /** Products of limits that a short run is unlikely to generate. The first round omits the slowest repetitions. */
-    List<Episode> products(int round) {
-        Message getSmall = GetConfigRequest.newBuilder().setName("small").build();
-        Message getLarge = GetConfigRequest.newBuilder().setName("large").build();
-        PutConfigRequest text = PutConfigRequest.newBuilder()
-                .setName("text")
-                .setText(ConfigText.newBuilder().setContent(requests.text(500_000)))
-                .build();
+    /** Small requests that the node must refuse, because they would cost it or its other clients too much. */
+    static List<Refusal> refusals() {
         TransactionOperation emptyPatch = TransactionOperation.newBuilder()
                 .setPatchConfig(emptyPatch("dense"))
                 .build();
@@ -103,12 +98,24 @@ final class Episodes {
                 .setFormat(ConfigFormat.CONFIG_FORMAT_YAML)
                 .setContent(Requests.nestedYaml())
                 .build();
+        TransactRequest patches = TransactRequest.newBuilder().addAllOperations(Collections.nCopies(256, emptyPatch)).build();
         return List.of(
-                once(TransactRequest.newBuilder()
-                        .addAllOperations(Collections.nCopies(256, emptyPatch))
-                        .build()),
-                once(text.toBuilder().setText(yaml).build()),
-                once(RegisterPeerRequest.newBuilder().setPeer(peer).build()),
+                new Refusal(once(patches), ErrorCode.LIMIT_EXCEEDED),
+                new Refusal(once(PutConfigRequest.newBuilder().setName("yaml").setText(yaml).build()), ErrorCode.LIMIT_EXCEEDED),
+                new Refusal(once(RegisterPeerRequest.newBuilder().setPeer(peer).build()), ErrorCode.INVALID_REQUEST));
+    }
+
+    record Refusal(Episode episode, ErrorCode code) {}
+
+    /** Products of limits that a short run is unlikely to generate. The first round omits the slowest repetitions. */
+    List<Episode> products(int round) {
+        Message getSmall = GetConfigRequest.newBuilder().setName("small").build();
+        Message getLarge = GetConfigRequest.newBuilder().setName("large").build();
+        PutConfigRequest text = PutConfigRequest.newBuilder()
+                .setName("text")
+                .setText(ConfigText.newBuilder().setContent(requests.text(500_000)))
+                .build();
+        return List.of(
                 episode(emptyPatch("large"), Transport.SESSION, Habit.READS, 150),
                 episode(emptyPatch("dense"), Transport.GRPC_PORT, Habit.CANCELS, 100),
                 episode(getLarge, anyTransport(), Habit.NEVER_READS, 1_000),
