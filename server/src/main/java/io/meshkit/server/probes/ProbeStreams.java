@@ -37,6 +37,7 @@ public final class ProbeStreams extends ProbeEventServiceGrpc.ProbeEventServiceI
     public void watchProbes(WatchProbesRequest request, StreamObserver<ProbeResult> observer) {
         Reader reader = new Reader((ServerCallStreamObserver<ProbeResult>) observer);
         reader.call.setOnCancelHandler(() -> readers.remove(reader));
+        reader.call.setOnCloseHandler(() -> readers.remove(reader));
         reader.call.setOnReadyHandler(() -> reader.offer(List.of()));
         readers.add(reader);
         reader.offer(scheduler.latest());

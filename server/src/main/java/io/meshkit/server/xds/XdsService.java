@@ -111,6 +111,8 @@ public final class XdsService implements AutoCloseable {
         call.setOnReadyHandler(stream::serve);
         // With a handler, sending to a client that has gone is no error.
         call.setOnCancelHandler(() -> {});
+        // Admission can end a stream that has stalled.
+        call.setOnCloseHandler(stream::end);
         try {
             // A client that comes from another node must not go back in time.
             freshness.confirm(Deadline.inMs(BEGIN_MS));

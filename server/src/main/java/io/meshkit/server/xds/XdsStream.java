@@ -215,7 +215,8 @@ final class XdsStream implements StreamObserver<byte[]> {
         }
     }
 
-    private synchronized boolean end() {
+    /** Frees its state. @return false if it had already ended */
+    synchronized boolean end() {
         boolean first = !ended;
         ended = true;
         // The call may stay open until its client has read the rest.

@@ -81,7 +81,9 @@ class CarelessClientIT {
             for (Episodes.Refusal refusal : Episodes.refusals()) {
                 play(List.of(refusal.episode()));
                 String rpc = refusal.episode().method().getName();
-                assertThat(get("/metrics").lines().filter(line -> line.startsWith("meshkit_requests_total{verb=\"" + rpc + "\"")))
+                assertThat(get("/metrics")
+                                .lines()
+                                .filter(line -> line.startsWith("meshkit_requests_total{verb=\"" + rpc + "\"")))
                         .anyMatch(line -> line.contains(refusal.code().name()));
             }
             for (int round = 0; round < ROUNDS; round++) {

@@ -98,10 +98,17 @@ final class Episodes {
                 .setFormat(ConfigFormat.CONFIG_FORMAT_YAML)
                 .setContent(Requests.nestedYaml())
                 .build();
-        TransactRequest patches = TransactRequest.newBuilder().addAllOperations(Collections.nCopies(256, emptyPatch)).build();
+        TransactRequest patches = TransactRequest.newBuilder()
+                .addAllOperations(Collections.nCopies(256, emptyPatch))
+                .build();
         return List.of(
                 new Refusal(once(patches), ErrorCode.LIMIT_EXCEEDED),
-                new Refusal(once(PutConfigRequest.newBuilder().setName("yaml").setText(yaml).build()), ErrorCode.LIMIT_EXCEEDED),
+                new Refusal(
+                        once(PutConfigRequest.newBuilder()
+                                .setName("yaml")
+                                .setText(yaml)
+                                .build()),
+                        ErrorCode.LIMIT_EXCEEDED),
                 new Refusal(once(RegisterPeerRequest.newBuilder().setPeer(peer).build()), ErrorCode.INVALID_REQUEST));
     }
 
