@@ -3,9 +3,7 @@ package io.meshkit.server.discovery;
 import static io.meshkit.domain.records.PeerKind.PEER;
 import static io.meshkit.domain.records.ServiceKind.SERVICE;
 
-import com.google.common.collect.ConcurrentHashMultiset;
 import com.google.common.collect.HashMultimap;
-import com.google.common.collect.Multiset;
 import com.google.common.collect.SetMultimap;
 import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.query.WatchTopics;
@@ -17,7 +15,6 @@ import io.meshkit.domain.services.ServiceNames;
 import io.meshkit.domain.services.ServiceSources;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.Peer;
-import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Service;
 import java.util.Collection;
 import java.util.Collections;
@@ -25,9 +22,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -38,12 +33,10 @@ import org.jspecify.annotations.Nullable;
 
 /** All services and peers. A change resolves only the services that it concerns again. Thread: one updates, any number read. */
 public final class Catalog {
-    /** Ids that differ in case only are neighbours, since DNS cannot tell them apart. */
-    private final NavigableMap<String, Peer> peers =
-            new ConcurrentSkipListMap<>(String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder()));
+    private final PeerDirectory peers = new PeerDirectory();
 
-    /** What follows each dot in the ids of peers, in lower case. */
-    private final Multiset<String> idSuffixes = ConcurrentHashMultiset.create();
+    /** The names of the service records that each peer belongs to. */
+    private final SetMultimap<String, String> recordsByPeer = HashMultimap.create(16, 1);
 
     private final Map<String, Resolution> resolved = new ConcurrentSkipListMap<>();
     private final Map<String, Members> records = new HashMap<>();
@@ -76,15 +69,14 @@ public final class Catalog {
         return resolved.values();
     }
 
-    /** Those with the id in any case; without annotations. */
+    /** Those with the id in any case. They have only their role, their state and their endpoints. */
     public List<Peer> peers(String id) {
-        return List.copyOf(peers.subMap(id.toUpperCase(Locale.ROOT), true, id.toLowerCase(Locale.ROOT), true)
-                .values());
+        return peers.find(id);
     }
 
     /** Whether the id of some peer ends in a dot and this, which is in lower case. */
     public boolean hasPeersBelow(String suffix) {
-        return idSuffixes.contains(suffix);
+        return peers.hasIdBelow(suffix);
     }
 
     /** Of the state that it last read. */
@@ -95,7 +87,7 @@ public final class Catalog {
     /** @return the services that may be different now */
     Set<String> update(StoreView view, CatalogChanges changes) {
         if (changes.all) {
-            changes.peers.addAll(peers.keySet());
+            changes.peers.addAll(peers.ids());
             changes.services.addAll(records.keySet());
             ServiceSources.forEach(view, PEER, peer -> changes.peers.add(peer.getId()));
             ServiceSources.forEach(view, SERVICE, service -> changes.services.add(service.getName()));
@@ -116,20 +108,8 @@ public final class Catalog {
     }
 
     private void putPeer(String id, @Nullable Peer peer, Set<String> changed) {
-        Peer before = peer == null
-                ? peers.remove(id)
-                : peers.put(
-                        id,
-                        peer.toBuilder()
-                                .setMeta(RecordMeta.newBuilder()
-                                        .putAllLabels(peer.getMeta().getLabelsMap()))
-                                .build());
-        if ((before == null) != (peer == null)) {
-            countSuffixes(id, peer != null);
-        }
-        Stream.of(before, peer)
+        Stream.of(peers.put(id, peer), peer == null ? null : peer.getRole())
                 .filter(Objects::nonNull)
-                .map(Peer::getRole)
                 .distinct()
                 .filter(ServiceNames::isValid)
                 .forEach(role -> {
@@ -141,36 +121,34 @@ public final class Catalog {
                         roles.remove(role);
                     }
                 });
-        Stream.of(before, peer)
-                .filter(Objects::nonNull)
-                .flatMap(state -> WatchTopics.of(state).stream())
-                .distinct()
-                .flatMap(topic -> recordsByTopic.get(topic).stream())
-                .forEach(name -> {
-                    if (Objects.requireNonNull(records.get(name)).put(id, peer)) {
-                        changed.add(name);
-                    }
-                });
-    }
-
-    private void countSuffixes(String id, boolean added) {
-        for (int dot = id.indexOf('.'); dot >= 0; dot = id.indexOf('.', dot + 1)) {
-            String suffix = id.substring(dot + 1).toLowerCase(Locale.ROOT);
-            if (added) {
-                idSuffixes.add(suffix);
-            } else {
-                idSuffixes.remove(suffix);
+        Set<String> concerned = new HashSet<>(recordsByPeer.get(id));
+        if (peer != null) {
+            WatchTopics.of(peer).forEach(topic -> concerned.addAll(recordsByTopic.get(topic)));
+        }
+        for (String name : concerned) {
+            if (putMember(name, Objects.requireNonNull(records.get(name)), id, peer)) {
+                changed.add(name);
             }
         }
     }
 
+    /** @return whether that changed the service */
+    private boolean putMember(String name, Members members, String id, @Nullable Peer peer) {
+        boolean changed = members.put(id, peer);
+        if (members.instances().containsKey(id)) {
+            recordsByPeer.put(id, name);
+        } else {
+            recordsByPeer.remove(id, name);
+        }
+        return changed;
+    }
+
     private void putRecord(StoreView view, Service record) {
         Members members = new Members(new Selection(record));
-        // The view can be ahead of the changes. Use the peers as they are known here, because their topics decide when
-        // they leave.
+        // The view can be ahead of the changes, which then find the peer as it already is.
         ServiceSources.candidates(view, members.selection())
-                .orElse(peers.keySet())
-                .forEach(id -> members.put(id, peers.get(id)));
+                .orElse(peers.ids())
+                .forEach(id -> putMember(record.getName(), members, id, PEER.get(view, PEER.ref(id))));
         records.put(record.getName(), members);
         String leastCrowded = Collections.min(
                 WatchTopics.of(members.selection()),
@@ -182,6 +160,7 @@ public final class Catalog {
     private void removeRecord(String name) {
         Members members = records.remove(name);
         if (members != null) {
+            members.instances().keySet().forEach(id -> recordsByPeer.remove(id, name));
             WatchTopics.of(members.selection()).forEach(topic -> recordsByTopic.remove(topic, name));
             recordsByNamespace.remove(members.selection().service().getShardNamespace(), name);
         }

@@ -1,0 +1,53 @@
+package io.meshkit.server.discovery;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.PeerEndpoint;
+import io.meshkit.v1.RecordMeta;
+import java.util.Collections;
+import org.junit.jupiter.api.Test;
+
+class PeerDirectoryTest {
+    private final PeerDirectory directory = new PeerDirectory();
+
+    private static Peer.Builder withEndpoints(String id, String address) {
+        PeerEndpoint endpoint = PeerEndpoint.newBuilder()
+                .setTransport("grpc")
+                .setAddress(address)
+                .build();
+        return Peer.newBuilder().setId(id).setRole("shop").addAllEndpoints(Collections.nCopies(64, endpoint));
+    }
+
+    @Test
+    void largePeer_takesLittleRoom_andAnOrdinaryOneKeepsAllEndpoints() {
+        String text = "x".repeat(250);
+        directory.put(
+                "large",
+                withEndpoints("large", text)
+                        .setMeta(RecordMeta.newBuilder().putLabels("key", text))
+                        .addAllCapabilities(Collections.nCopies(64, text))
+                        .build());
+        directory.put(
+                "ordinary", withEndpoints("ordinary", "203.100.113.255:65535").build());
+
+        assertThat(directory.find("LARGE").getFirst().getSerializedSize()).isLessThan(PeerDirectory.ENDPOINT_BYTES_MAX);
+        assertThat(directory.find("ordinary").getFirst().getEndpointsCount()).isEqualTo(64);
+    }
+
+    @Test
+    void idBelowASuffix_isFoundInAnyCase_untilTheLastOneIsRemoved() {
+        directory.put("a.EU.shop", Peer.getDefaultInstance());
+        directory.put("a.eu.shop", Peer.getDefaultInstance());
+        directory.put("workshop", Peer.getDefaultInstance());
+
+        directory.put("a.eu.shop", null);
+        assertThat(directory.hasIdBelow("eu.shop")).isTrue();
+        assertThat(directory.hasIdBelow("shop")).isTrue();
+        assertThat(directory.hasIdBelow("u.shop")).isFalse();
+        assertThat(directory.hasIdBelow("a.eu.shop")).isFalse();
+
+        directory.put("a.EU.shop", null);
+        assertThat(directory.hasIdBelow("shop")).isFalse();
+    }
+}
