@@ -13,9 +13,6 @@ import io.omnirelay.transport.NegotiatedTransport.Encoding;
  * {@code onComplete} and {@code onCancel}, after it has let go of the responses.
  */
 abstract class ChargedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
-    /** A message is rarely more than so many times as long in JSON as in protobuf. */
-    private static final int JSON_PER_PROTOBUF = 3;
-
     final Permit permit;
     final StalledStreams stalled;
 
@@ -44,7 +41,7 @@ abstract class ChargedCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     final long sizeOf(R response) {
         NegotiatedTransport transport = getAttributes().get(NegotiatedTransport.KEY);
         boolean json = transport != null && transport.encoding() == Encoding.JSON;
-        return MessageSizes.encoded(response) * (json ? JSON_PER_PROTOBUF : 1);
+        return json ? MessageSizes.inJson(response) : MessageSizes.encoded(response);
     }
 
     final ServerCall.Listener<Q> listen(ServerCall.Listener<Q> handler) {

@@ -17,6 +17,9 @@ public final class MessageSizes {
     /** A message with its header and fields, a string with its array, or an entry of a hash table. */
     private static final int OBJECT_BYTES = 48;
 
+    private static final int JSON_PER_PROTOBUF = 3;
+    private static final int EXAMINED_BYTES_MIN = 16 << 10;
+
     /** The fields of each type that can hold any number of objects. */
     private static final Map<Descriptor, List<FieldDescriptor>> NESTING = new ConcurrentHashMap<>();
 
@@ -30,6 +33,24 @@ public final class MessageSizes {
             case byte[] bytes -> bytes.length;
             default -> throw new IllegalArgumentException("unknown kind of message: " + message.getClass());
         };
+    }
+
+    /** The length of a message in JSON, which has names for its fields and six characters for a control character. */
+    static long inJson(Object message) {
+        long bytes = encoded(message);
+        if (bytes < EXAMINED_BYTES_MIN) {
+            return JSON_PER_PROTOBUF * bytes;
+        }
+        List<byte[]> parts = message instanceof EncodedMessage encoded
+                ? encoded.protobuf()
+                : List.of(((Message) message).toByteArray());
+        long controls = 0;
+        for (byte[] part : parts) {
+            for (byte each : part) {
+                controls += each >= 0 && each < ' ' ? 1 : 0;
+            }
+        }
+        return JSON_PER_PROTOBUF * (bytes + controls);
     }
 
     /** The heap that a message takes. A string can take two bytes for each of its encoded ones. */

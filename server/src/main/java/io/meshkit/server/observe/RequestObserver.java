@@ -57,7 +57,10 @@ public final class RequestObserver implements ServerInterceptor {
         return new SimpleForwardingServerCallListener<>(next.startCall(observed, headers)) {
             @Override
             public void onMessage(Q message) {
-                observed.request = message;
+                // A stream would keep its last message for as long as it is open.
+                if (call.getMethodDescriptor().getType().serverSendsOneMessage()) {
+                    observed.request = message;
+                }
                 super.onMessage(message);
             }
         };
@@ -77,7 +80,6 @@ public final class RequestObserver implements ServerInterceptor {
 
         @Override
         public void sendMessage(R message) {
-            // A stream would keep its last message for as long as it is open.
             if (getMethodDescriptor().getType().serverSendsOneMessage()) {
                 response = message;
             }

@@ -7,6 +7,7 @@ import io.omnirelay.transport.EncodedMessage;
 import io.omnirelay.transport.json.ProtoJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.ref.SoftReference;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
@@ -24,7 +25,9 @@ final class EncodedBody {
     private final byte[] protobuf;
     private final WatchResponse response;
     private final String eventName;
-    private volatile byte @Nullable [] jsonTail;
+
+    /** JSON can be six times as long as the bytes that the feed counts, so the collector may drop it. */
+    private volatile @Nullable SoftReference<byte[]> jsonTail;
 
     private EncodedBody(WatchResponse response, String eventName) {
         this.protobuf = response.toByteArray();
@@ -50,14 +53,15 @@ final class EncodedBody {
     }
 
     private byte[] jsonTail() {
-        byte[] known = jsonTail;
+        SoftReference<byte[]> cached = jsonTail;
+        byte[] known = cached == null ? null : cached.get();
         if (known == null) {
             byte[] whole = ProtoJson.print(response);
             if (!Arrays.equals(whole, 0, JSON_HEAD.length, JSON_HEAD, 0, JSON_HEAD.length)) {
                 throw new IllegalStateException("the resume token is not the first member of a watch's JSON");
             }
             known = Arrays.copyOfRange(whole, JSON_HEAD.length, whole.length);
-            jsonTail = known;
+            jsonTail = new SoftReference<>(known);
         }
         return known;
     }

@@ -15,6 +15,7 @@ import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Principal;
 import io.meshkit.server.access.Revalidation;
 import io.meshkit.server.access.Rights;
+import io.meshkit.server.admission.Permit;
 import io.meshkit.server.verbs.Reads;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
@@ -29,6 +30,8 @@ import org.slf4j.LoggerFactory;
 /** Serves RPCs of kind WATCH, for any service that has no others. Nothing here is specific to one RPC. */
 public final class WatchVerbs {
     private static final Logger LOG = LoggerFactory.getLogger(WatchVerbs.class);
+
+    private static final int CONDITION_BYTES = 256;
 
     private final WatchHub hub;
     private final Supplier<WatchLimits> limits;
@@ -98,6 +101,15 @@ public final class WatchVerbs {
         throw new IllegalStateException(method.getFullMethodName() + " was not generated from a proto");
     }
 
+    /** Each comma in a label selector stands for a condition or a value, which takes far more heap than its text. */
+    private static long filterBytes(Message request) {
+        long commas = 0;
+        for (byte each : request.toByteArray()) {
+            commas += each == ',' ? 1 : 0;
+        }
+        return commas * CONDITION_BYTES;
+    }
+
     /** One call. Its listener's methods run one at a time. */
     private final class Call extends ServerCall.Listener<Message> {
         private final VerbRule rule;
@@ -136,6 +148,7 @@ public final class WatchVerbs {
         }
 
         private void begin(Message asked) {
+            Permit.current().holdState(filterBytes(asked));
             ticket = hub.admit();
             WatchStarts.Begun begun =
                     starts.begin(rule, asked, Principal.current(), Deadline.ofCall(startTimeoutMs.getAsLong()));

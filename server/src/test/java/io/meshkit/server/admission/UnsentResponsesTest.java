@@ -13,6 +13,8 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.WatchServiceGrpc;
 import io.omnirelay.transport.Errors;
+import io.omnirelay.transport.json.ProtoJson;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -101,6 +103,15 @@ class UnsentResponsesTest {
                 .isNull();
         assertThat(answer("other", ConfigServiceGrpc.getGetConfigMethod(), MIB)).isNull();
         assertThat(admission.total(Resource.CALLS)).isZero();
+    }
+
+    @Test
+    void estimateOfJson_coversControlCharacters() {
+        for (String character : List.of("x", "\"", "\u0001")) {
+            Message text = StringValue.of(character.repeat(100_000));
+
+            assertThat(MessageSizes.inJson(text)).isGreaterThanOrEqualTo(ProtoJson.print(text).length);
+        }
     }
 
     @Test

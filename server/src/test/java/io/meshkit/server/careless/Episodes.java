@@ -5,6 +5,7 @@ import com.google.protobuf.Message;
 import com.google.protobuf.Struct;
 import com.google.protobuf.Timestamp;
 import com.google.protobuf.Value;
+import io.envoyproxy.envoy.config.core.v3.Node;
 import io.envoyproxy.envoy.service.discovery.v3.AggregatedDiscoveryServiceGrpc;
 import io.envoyproxy.envoy.service.discovery.v3.DeltaDiscoveryRequest;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
@@ -122,6 +123,13 @@ final class Episodes {
                 .setName("text")
                 .setText(ConfigText.newBuilder().setContent(requests.text(500_000)))
                 .build();
+        Message longNodeId = DeltaDiscoveryRequest.newBuilder()
+                .setNode(Node.newBuilder().setId(requests.text(900_000)))
+                .build();
+        Message manyConditions = WatchConfigRequest.newBuilder()
+                .setName("small")
+                .setLabelSelector(String.join(",", Collections.nCopies(2_000, "a")))
+                .build();
         return List.of(
                 episode(emptyPatch("large"), Transport.SESSION, Habit.READS, 150),
                 episode(emptyPatch("dense"), Transport.GRPC_PORT, Habit.CANCELS, 100),
@@ -135,6 +143,8 @@ final class Episodes {
                 episode(getSmall, Transport.GRPC_OVER_HTTPS, Habit.SENDS_AFTER_THE_DEADLINE, 250),
                 episode(getSmall, Transport.SESSION, Habit.SENDS_AN_ODD_HEADER, 250),
                 episode(getSmall, Transport.GRPC_PORT, Habit.SENDS_GARBAGE, 250),
+                episode(longNodeId, Transport.GRPC_PORT, Habit.READS, round == 0 ? 20 : 300),
+                episode(manyConditions, Transport.GRPC_PORT, Habit.READS, 2_000),
                 subscriptions());
     }
 

@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.omnirelay.transport.NegotiatedTransport.Protocol;
 import io.omnirelay.transport.Problem;
 import io.omnirelay.transport.TransportLimits;
+import io.omnirelay.transport.internal.call.AbstractCall;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -117,10 +118,7 @@ final class RequestChecks {
     static Problem overloaded() {
         return new Problem(
                 429,
-                RegistryException.detail(
-                                ErrorCode.OVERLOADED,
-                                "Too many request bytes are in flight (requestBodyBytesInFlightMax)",
-                                "Try again later")
+                RegistryException.detail(ErrorCode.OVERLOADED, AbstractCall.NO_REQUEST_MEMORY, "Try again later")
                         .setApplied(Applied.APPLIED_NO)
                         .setRetryDelay(RegistryException.millis(1000))
                         .build(),

@@ -47,7 +47,9 @@ import org.slf4j.LoggerFactory;
  * <p>The transport may call this class from any thread. The service calls it from one thread at a time.
  */
 public abstract class AbstractCall<Q, R> extends ServerCall<Q, R> {
-    public static final String NO_REQUEST_MEMORY = "Too many request bytes are in flight (requestBodyBytesInFlightMax)";
+    public static final String NO_REQUEST_MEMORY =
+            "Too many request bytes are in flight (requestBodyBytesInFlightMax, by default an"
+                    + " eighth of the heap); send fewer large requests at a time";
 
     private static final Logger LOG = LoggerFactory.getLogger(AbstractCall.class);
 
