@@ -163,7 +163,7 @@ final class Episodes {
                             IntStream.range(0, 1_900).mapToObj(n -> prefix + n).toList())
                     .build());
         }
-        return new Episode(method(batches.getFirst()), batches, Transport.GRPC_PORT, Habit.READS, 14);
+        return new Episode(method(batches.getFirst()), batches, Transport.GRPC_PORT, Habit.READS, 20);
     }
 
     private static PutConfigRequest put(String name, Struct document) {

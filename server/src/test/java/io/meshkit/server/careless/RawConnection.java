@@ -33,10 +33,10 @@ final class RawConnection implements AutoCloseable {
     private static final int FRAME_BYTES_MAX = 16_384;
     private static final int DEFAULT_WINDOW = 65_535;
 
-    /** How long it waits for a node that does not accept more, which a node may do for as long as it likes. */
-    private static final long SEND_PATIENCE_MS = 2_000;
-
     private final SSLSocket socket;
+
+    /** How long it waits for the node to accept more. A node may hold back a client that does not read for ever. */
+    private final long patienceMs;
 
     /** What the node lets it send, by stream; stream 0 is the connection. Streams that have ended are removed. */
     private final Map<Integer, Long> windows = new HashMap<>(Map.of(0, (long) DEFAULT_WINDOW));
@@ -49,6 +49,7 @@ final class RawConnection implements AutoCloseable {
     /** @param reads false: the node may send headers, but not a single byte of a response */
     RawConnection(SSLContext tls, int port, boolean reads) throws IOException {
         socket = (SSLSocket) tls.getSocketFactory().createSocket("127.0.0.1", port);
+        patienceMs = reads ? 60_000 : 2_000;
         socket.setTcpNoDelay(true);
         SSLParameters parameters = socket.getSSLParameters();
         parameters.setApplicationProtocols(new String[] {"h2"});
@@ -109,7 +110,7 @@ final class RawConnection implements AutoCloseable {
         do {
             int count;
             synchronized (this) {
-                if (!await(SEND_PATIENCE_MS, () -> !windows.containsKey(stream) || window(stream) > 0)) {
+                if (!await(patienceMs, () -> !windows.containsKey(stream) || window(stream) > 0)) {
                     break;
                 }
                 if (gone || !windows.containsKey(stream)) {
