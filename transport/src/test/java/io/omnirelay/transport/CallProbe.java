@@ -24,7 +24,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A server whose service fails as a header of the call says, and records what each of its listeners is told. */
+/** A server whose service fails as a header of the call says, and records the events of each of its listeners. */
 final class CallProbe implements AutoCloseable {
     static final String HEADER = "x-script";
     static final Metadata.Key<String> SCRIPT = Metadata.Key.of(HEADER, Metadata.ASCII_STRING_MARSHALLER);
@@ -78,7 +78,7 @@ final class CallProbe implements AutoCloseable {
         return seen.get(seen.size() - 1);
     }
 
-    /** Checks that every listener so far ends exactly once, and is told nothing afterwards. */
+    /** Checks that every listener so far ends exactly once, and gets no event afterwards. */
     void assertEveryListenerEndsOnce() throws Exception {
         for (Map.Entry<String, List<String>> call : events.entrySet()) {
             if (call.getValue().contains("started")) {
