@@ -1,5 +1,6 @@
 package io.meshkit.raft;
 
+import io.meshkit.storage.CorruptionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +25,14 @@ public interface FatalHandler {
     };
 
     void fatal(String message, Throwable cause);
+
+    /**
+     * This member's own data is damaged, so it must stop serving and leading. May be called by any thread, and more
+     * than once. If the call returns, the caller fails the operation that found the damage.
+     */
+    default void corrupted(CorruptionException damage) {
+        fatal("its data is corrupted", damage);
+    }
 
     /** Closes this member and starts it again, which either repairs the problem or reports what to do. */
     default void restart(String why) {

@@ -1,5 +1,6 @@
 package io.meshkit.storage.rocksdb;
 
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.StorageException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -12,6 +13,9 @@ final class RocksDbErrors {
 
     /** @param doing the failed action, as in "cannot {doing} /data" */
     static StorageException explain(String doing, Path directory, RocksDBException e) {
+        if (has(e.getStatus(), Status.Code.Corruption)) {
+            return new CorruptionException(directory, "cannot " + doing + " it (" + e.getMessage() + ")", e);
+        }
         return new StorageException("cannot " + doing + " " + directory + ": " + meaning(e), e);
     }
 
@@ -20,9 +24,6 @@ final class RocksDbErrors {
         Status status = e.getStatus();
         if (isLocked(detail)) {
             return "another process, or another store in this one, has it open (" + detail + ")";
-        }
-        if (has(status, Status.Code.Corruption)) {
-            return "its data is corrupted (" + detail + "); restore a checkpoint or let the node resync";
         }
         if (status != null && status.getSubCode() == Status.SubCode.NoSpace) {
             return "the disk is full (" + detail + ")";

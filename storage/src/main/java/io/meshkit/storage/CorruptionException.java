@@ -1,0 +1,48 @@
+package io.meshkit.storage;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stored bytes differ from those that were written. Unlike other storage failures, this one is not repaired by trying
+ * again or by a restart: the data must be replaced by a sound copy.
+ */
+public final class CorruptionException extends StorageException {
+
+    private static final long serialVersionUID = 1L;
+
+    /** Bounds the search in a chain of causes, which may contain a cycle. */
+    private static final int CAUSES_MAX = 32;
+
+    private final String file;
+
+    /**
+     * @param file the damaged file, or its directory if the file is not known
+     * @param detail what is wrong with it
+     */
+    public CorruptionException(Path file, String detail, @Nullable Throwable cause) {
+        super(file + " is corrupted: " + detail, cause);
+        this.file = file.toString();
+    }
+
+    public CorruptionException(Path file, String detail) {
+        this(file, detail, null);
+    }
+
+    /** The damaged file, or its directory if the file is not known. */
+    public Path file() {
+        return Path.of(file);
+    }
+
+    /** Finds the corruption that is, or caused, a failure. */
+    public static Optional<CorruptionException> in(@Nullable Throwable failure) {
+        Throwable cause = failure;
+        for (int i = 0; cause != null && i < CAUSES_MAX; i++, cause = cause.getCause()) {
+            if (cause instanceof CorruptionException corruption) {
+                return Optional.of(corruption);
+            }
+        }
+        return Optional.empty();
+    }
+}
