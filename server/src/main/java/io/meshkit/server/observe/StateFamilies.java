@@ -44,6 +44,8 @@ final class StateFamilies {
             gauge("meshkit_disk_compaction_bytes", "The part of the reserve that the next compactions need."),
             gauge("meshkit_disk_low", "1 if the disk is low: as the leader, the node refuses mutations that add data."),
             gauge("meshkit_disk_low_members", "Other members whose disk is low (leader only)."),
+            gauge("meshkit_disk_problem", "1 while the node knows that a member's disk is slow, stalled or corrupted.")
+                    .by("member", "kind", "path"),
             gauge(
                     "meshkit_clock_offset_seconds",
                     "How far the system clock is ahead of the time that the node uses; 0 while the node follows it."),

@@ -9,6 +9,7 @@ import io.meshkit.server.bootstrap.Authorities;
 import io.meshkit.server.bootstrap.Bootstrapping;
 import io.meshkit.server.bootstrap.LastIssuer;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.disk.DiskProblems;
 import io.meshkit.server.leases.LeaseAnswers;
 import io.meshkit.server.members.MemberAnswers;
 import io.meshkit.server.members.MemberChanges;
@@ -39,6 +40,7 @@ public record NodeAnswers(
         Barrier barrier,
         Readiness readiness,
         QuorumStatus status,
+        DiskProblems diskProblems,
         Leadership leadership,
         MemberAnswers members,
         Upgrades upgrades,
@@ -90,6 +92,7 @@ public record NodeAnswers(
                 node.liveNumber("joins", now -> now.bootstrap().joinsPerSecond()));
         Authorities authorities = bootstrapping.authorities(replica, node.certificates(), others.authorities());
         authorities.register(node.metrics());
+        DiskProblems diskProblems = new DiskProblems(node.metrics(), System::nanoTime);
         return new NodeAnswers(
                 replica,
                 log,
@@ -105,11 +108,13 @@ public record NodeAnswers(
                                 .toList(),
                         node.version(),
                         disk,
+                        diskProblems,
                         trouble,
                         administrators,
                         () -> TlsControl.inUse(node.certificates().status()),
                         () -> node.disturbance().status(node.probes().latest()),
                         node.clock()),
+                diskProblems,
                 new Leadership(
                         replica,
                         () -> replica.membership().voters().stream()

@@ -1,11 +1,13 @@
 package io.meshkit.server.internode;
 
+import com.codahale.metrics.MetricRegistry;
 import io.grpc.BindableService;
 import io.meshkit.server.access.AdminHorizon;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.disk.DiskProblems;
 import io.meshkit.server.tracing.Tracing;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.Leadership;
@@ -47,6 +49,7 @@ final class NodePorts {
                         List::of,
                         "test",
                         disk,
+                        new DiskProblems(new MetricRegistry(), System::nanoTime),
                         Optional::empty,
                         new AdminHorizon(System::currentTimeMillis),
                         List::of,

@@ -11,6 +11,7 @@ import io.meshkit.server.access.AdminHorizon;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.ClockWarnings;
 import io.meshkit.server.disk.DiskGate;
+import io.meshkit.server.disk.DiskProblems;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
@@ -34,6 +35,7 @@ public final class QuorumStatus {
     private final Supplier<List<QuorumMember>> members;
     private final String version;
     private final DiskGate disk;
+    private final DiskProblems diskProblems;
     private final Supplier<Optional<String>> trouble;
     private final AdminHorizon administrators;
     private final Liveness liveness = new Liveness();
@@ -56,6 +58,7 @@ public final class QuorumStatus {
             Supplier<List<QuorumMember>> members,
             String version,
             DiskGate disk,
+            DiskProblems diskProblems,
             Supplier<Optional<String>> trouble,
             AdminHorizon administrators,
             Supplier<List<CertificateInUse>> certificates,
@@ -67,6 +70,7 @@ public final class QuorumStatus {
         this.members = members;
         this.version = version;
         this.disk = disk;
+        this.diskProblems = diskProblems;
         this.trouble = trouble;
         this.administrators = administrators;
         this.certificates = certificates;
@@ -113,6 +117,7 @@ public final class QuorumStatus {
                     .addAllClockWarnings(clockWarnings(snapshot))
                     .setDiskFreeBytes(disk.freeBytes())
                     .setDiskLow(disk.isLow())
+                    .addAllDiskProblems(diskProblems.current())
                     .addAllMembersWithoutData(replica.membersWithoutData().stream()
                             .map(NodeId::value)
                             .toList())

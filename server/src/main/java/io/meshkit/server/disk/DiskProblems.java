@@ -1,0 +1,63 @@
+package io.meshkit.server.disk;
+
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.v1.DiskProblem;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/**
+ * The disk problems of all members that this node knows, for its status and for the gauge {@code meshkit_disk_problem}.
+ *
+ * <p>A problem expires unless it is reported again, so nothing remains of a member that has recovered or left.
+ * Thread-safe.
+ */
+public final class DiskProblems {
+    static final long EXPIRY_MS = 10_000;
+
+    private record Key(String member, DiskProblem.Kind kind) {}
+
+    private record Report(DiskProblem problem, long nanos) {}
+
+    private final MetricRegistry metrics;
+    private final LongSupplier nanoTime;
+    private final Map<Key, Report> reports =
+            new TreeMap<>(Comparator.comparing(Key::member).thenComparing(Key::kind));
+
+    public DiskProblems(MetricRegistry metrics, LongSupplier nanoTime) {
+        this.metrics = metrics;
+        this.nanoTime = nanoTime;
+    }
+
+    /** Lists the problem for the next 10 s, in place of an earlier one of the same member and kind. */
+    public synchronized void report(DiskProblem problem) {
+        reports.put(new Key(problem.getNode(), problem.getKind()), new Report(problem, nanoTime.getAsLong()));
+        String series = series(problem);
+        metrics.gauge(series, () -> () -> current().stream().anyMatch(p -> series.equals(series(p))) ? 1 : 0);
+    }
+
+    /** Removes the member's problem of this kind before it expires. */
+    public synchronized void clear(String member, DiskProblem.Kind kind) {
+        reports.remove(new Key(member, kind));
+    }
+
+    /** The problems that have not expired, ordered by member and kind. */
+    public synchronized List<DiskProblem> current() {
+        long now = nanoTime.getAsLong();
+        reports.values().removeIf(report -> now - report.nanos() >= TimeUnit.MILLISECONDS.toNanos(EXPIRY_MS));
+        return reports.values().stream().map(Report::problem).toList();
+    }
+
+    private static String series(DiskProblem problem) {
+        return "meshkit_disk_problem{member=\"" + escape(problem.getNode()) + "\",kind=\""
+                + problem.getKind().name().toLowerCase(Locale.ROOT) + "\",path=\"" + escape(problem.getPath()) + "\"}";
+    }
+
+    private static String escape(String label) {
+        return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    }
+}

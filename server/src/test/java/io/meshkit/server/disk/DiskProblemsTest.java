@@ -1,0 +1,50 @@
+package io.meshkit.server.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.server.observe.PrometheusText;
+import io.meshkit.v1.DiskProblem;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+
+final class DiskProblemsTest {
+    private static final DiskProblem CORRUPTION = DiskProblem.newBuilder()
+            .setNode("node-2")
+            .setKind(DiskProblem.Kind.CORRUPTION)
+            .setPath("/data/\"a\"/7.sst")
+            .build();
+    private static final String SERIES =
+            "meshkit_disk_problem{member=\"node-2\",kind=\"corruption\",path=\"/data/\\\"a\\\"/7.sst\"}";
+
+    private long nowMs;
+    private final MetricRegistry metrics = new MetricRegistry();
+    private final DiskProblems problems = new DiskProblems(metrics, () -> TimeUnit.MILLISECONDS.toNanos(nowMs));
+
+    @Test
+    void report_expiresUnlessRepeated() {
+        problems.report(CORRUPTION);
+        nowMs += DiskProblems.EXPIRY_MS - 1;
+        problems.report(CORRUPTION);
+        nowMs += DiskProblems.EXPIRY_MS - 1;
+
+        assertThat(problems.current()).containsExactly(CORRUPTION);
+        assertThat(PrometheusText.of(metrics, Map.of(), false)).contains(SERIES + " 1\n");
+
+        nowMs++;
+
+        assertThat(problems.current()).isEmpty();
+        assertThat(PrometheusText.of(metrics, Map.of(), false)).contains(SERIES + " 0\n");
+    }
+
+    @Test
+    void clear_removesOnlyThatKind() {
+        problems.report(CORRUPTION);
+        problems.report(CORRUPTION.toBuilder().setKind(DiskProblem.Kind.SLOW).build());
+
+        problems.clear("node-2", DiskProblem.Kind.SLOW);
+
+        assertThat(problems.current()).containsExactly(CORRUPTION);
+    }
+}
