@@ -22,14 +22,23 @@ public final class LostData {
         return DataDirectory.loss(config);
     }
 
+    /**
+     * Verifies the small files of a running member's data directory.
+     *
+     * @throws io.meshkit.storage.CorruptionException for the first damaged file
+     */
+    public static void verifyFiles(ReplicaConfig config) throws IOException {
+        DataDirectory.verifyFiles(config);
+    }
+
     /** Whether the directory has never been used, so that the first start would begin with an empty state. */
     public static boolean isNew(ReplicaConfig config) {
         return DataDirectory.isNew(config);
     }
 
     /**
-     * Discards the remaining data and begins with an empty state: the member has no vote until it is in the quorum
-     * again. After a crash in between, the loss is still recorded.
+     * Discards the remaining data, or sets it aside if it is corrupted, and begins with an empty state. The member has
+     * no vote until it is in the quorum again. After a crash in between, the loss is still recorded.
      *
      * @param absentSince log index of a committed configuration without this member
      */

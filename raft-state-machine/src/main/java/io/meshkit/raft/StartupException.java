@@ -1,5 +1,7 @@
 package io.meshkit.raft;
 
+import io.meshkit.storage.CorruptionException;
+import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /** The replica cannot start on this data or configuration; nothing was changed. The message says what to do. */
@@ -28,6 +30,12 @@ public final class StartupException extends Exception {
         this.reason = message;
         this.hint = hint;
         this.exitStatus = exitStatus;
+    }
+
+    /** The member's data is damaged. {@link CorruptionException#in} finds the cause. */
+    public static StartupException corrupted(Path file, String detail) {
+        CorruptionException damage = new CorruptionException(file, detail);
+        return new StartupException(String.valueOf(damage.getMessage()), LOST_DATA_HINT, damage);
     }
 
     /** The member was removed from the quorum: no restart can help. */

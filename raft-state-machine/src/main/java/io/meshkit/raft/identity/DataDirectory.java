@@ -5,6 +5,7 @@ import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -137,12 +138,21 @@ public final class DataDirectory implements AutoCloseable {
         } else {
             phase = found.get().phase();
             format = found.get().format();
+            TermVoteFile.verify(config);
         }
     }
 
     /** As {@code LostData.why}. */
     public static Optional<String> loss(ReplicaConfig config) throws StartupException, IOException {
         Path directory = config.directory();
+        Optional<String> damage = new DamagedCopies(directory).finding();
+        if (damage.isPresent()) {
+            Optional<Identity> intact = intactIdentity(directory);
+            if (intact.isPresent()) {
+                intact.get().require(config);
+            }
+            return damage;
+        }
         Optional<Identity> found = Identity.read(directory);
         if (found.isEmpty()) {
             return isEmpty(config) && !config.formatWhenEmpty()
@@ -154,10 +164,24 @@ public final class DataDirectory implements AutoCloseable {
             case FORMATTING -> Optional.empty();
             case LOST -> Optional.of("the data in " + directory + " are an old copy");
             case READY, RETURNING ->
-                Files.isRegularFile(metadataFile(config))
+                Files.isRegularFile(TermVoteFile.of(config))
                         ? Optional.empty()
                         : Optional.of("the Raft log is missing from " + directory);
         };
+    }
+
+    /** As {@code LostData.verifyFiles}. */
+    public static void verifyFiles(ReplicaConfig config) throws IOException {
+        Path directory = config.directory();
+        try {
+            Identity.read(directory);
+        } catch (StartupException e) {
+            // This process has opened the directory, so the file has changed since.
+            throw new CorruptionException(directory.resolve(Identity.FILE), e.reason(), e);
+        }
+        Incarnations.read(directory);
+        KnownIncarnations.read(directory);
+        TermVoteFile.verify(config);
     }
 
     /** As {@code LostData.isNew}. */
@@ -168,7 +192,17 @@ public final class DataDirectory implements AutoCloseable {
     /** As {@code LostData.beginAnew}. */
     public static void beginAnew(ReplicaConfig config, long absentSince) throws StartupException, IOException {
         try (FileChannel lock = lock(config.directory())) {
+            DamagedCopies copies = new DamagedCopies(config.directory());
+            boolean isDamaged = copies.finding().isPresent();
+            if (isDamaged) {
+                copies.begin(intactIdentity(config.directory())
+                        .filter(identity -> identity.phase() == Identity.Phase.READY)
+                        .isPresent());
+            }
             new Identity(config.clusterId(), config.self(), Identity.Phase.LOST).write(config.directory());
+            if (isDamaged) {
+                copies.finish();
+            }
             Incarnations.none(absentSince).write(config.directory());
             format(config, Identity.Phase.LOST, Identity.Phase.RETURNING);
         }
@@ -215,11 +249,12 @@ public final class DataDirectory implements AutoCloseable {
                 .write(config.directory());
     }
 
-    private static Path metadataFile(ReplicaConfig config) {
-        return config.raftDirectory()
-                .resolve(config.clusterId().toString())
-                .resolve("current")
-                .resolve("raft-meta");
+    private static Optional<Identity> intactIdentity(Path directory) throws StartupException, IOException {
+        try {
+            return Identity.read(directory);
+        } catch (CorruptionException e) {
+            return Optional.empty();
+        }
     }
 
     private static boolean isEmpty(ReplicaConfig config) throws IOException {

@@ -3,7 +3,7 @@ package io.meshkit.raft.identity;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
-import io.meshkit.storage.DurableFiles;
+import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,20 +46,27 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
         this(clusterId, node, phase, FORMAT);
     }
 
-    /** The identity in the directory, if there is one. */
+    /**
+     * The identity in the directory, if there is one.
+     *
+     * @throws CorruptionException if the file is damaged
+     */
     static Optional<Identity> read(Path directory) throws StartupException, IOException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
             return Optional.empty();
         }
         Map<String, String> fields = new HashMap<>();
-        for (String line : Files.readAllLines(file)) {
+        for (String line : ChecksummedFile.read(file).lines().toList()) {
             int equals = line.indexOf('=');
             if (equals > 0) {
                 fields.put(line.substring(0, equals), line.substring(equals + 1));
             }
         }
-        String format = fields.getOrDefault("format", "none");
+        String format = fields.getOrDefault("format", "");
+        if (!format.matches("\\d+")) {
+            throw new CorruptionException(file, "it names no format");
+        }
         if (!format.equals(Integer.toString(FORMAT)) && !format.equals(Integer.toString(LEVELLED))) {
             throw new StartupException(
                     file + " has format " + format + ", this version knows " + FORMAT + " and " + LEVELLED,
@@ -72,7 +79,7 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
                     Phase.valueOf(fields.getOrDefault("phase", "").toUpperCase(Locale.ROOT)),
                     Integer.parseInt(format)));
         } catch (IllegalArgumentException e) {
-            throw new StartupException(file + " is damaged", StartupException.LOST_DATA_HINT, e);
+            throw new CorruptionException(file, "it does not name a cluster, a node and a phase", e);
         }
     }
 
@@ -92,7 +99,7 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
 
     /** Writes the identity, durably. */
     void write(Path directory) throws IOException {
-        DurableFiles.replace(
+        ChecksummedFile.write(
                 directory.resolve(FILE),
                 "format=" + format + "\ncluster=" + clusterId + "\nnode=" + node + "\nphase="
                         + phase.name().toLowerCase(Locale.ROOT) + "\n");

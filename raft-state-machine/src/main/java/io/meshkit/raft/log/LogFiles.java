@@ -1,6 +1,7 @@
 package io.meshkit.raft.log;
 
 import io.meshkit.domain.LogPosition;
+import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -22,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * power failed may be incomplete: it was never acknowledged, so it is cut off. And a store that was fetched from
  * another member may be ahead of the log: the store then covers everything in the log, and the log is removed.
  *
- * <p>Any other inconsistency is damage and may mean that acknowledged entries are lost, so the start is refused.
+ * <p>Damaged files are removed if the store covers them. Any other inconsistency may mean that acknowledged entries are
+ * lost, so the start is refused.
  */
 public final class LogFiles {
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
@@ -49,6 +51,11 @@ public final class LogFiles {
      */
     public static void repair(Path directory, Path store, LogPosition applied) throws StartupException, IOException {
         new LogFiles(directory, store, applied).repair();
+    }
+
+    /** Where Ratis keeps the log, the vote and the members. */
+    public static Path directory(ReplicaConfig config) {
+        return config.raftDirectory().resolve(config.clusterId().toString()).resolve("current");
     }
 
     /** Receives entries of the log. */
@@ -86,13 +93,14 @@ public final class LogFiles {
         if (!repairEnd(newest)) {
             return;
         }
+        verifyOlderFiles();
         long first = files.getFirst().first();
         long last = lastIndex(files.getLast(), newest);
         if (first > applied.index() + 1) {
-            throw new StartupException(
-                    "the Raft log begins at index " + first + ", but the store in " + store + " ends at "
-                            + applied.index() + ": entries are missing",
-                    StartupException.LOST_DATA_HINT);
+            throw StartupException.corrupted(
+                    store,
+                    "the Raft log begins at index " + first + ", but the store ends at " + applied.index()
+                            + ": entries are missing");
         }
         if (last < applied.index()) {
             removeAll("it ends at index " + last);
@@ -144,10 +152,8 @@ public final class LogFiles {
                 remove(files.subList(0, i + 1));
                 return;
             } else {
-                throw new StartupException(
-                        "the Raft log's file " + file.path() + " ends at index " + last
-                                + ", but the next one begins at " + next,
-                        StartupException.LOST_DATA_HINT);
+                throw StartupException.corrupted(
+                        file.path(), "it ends at index " + last + ", but the next file of the log begins at " + next);
             }
         }
     }
@@ -159,7 +165,7 @@ public final class LogFiles {
         // The last index that the file is known to have held.
         long end = file.isOpen() ? entries.hasRest() ? entries.highestInRest().orElse(whole) : whole : file.lastIndex();
         if (whole < end && end <= applied.index()) {
-            removeAll("it is damaged after index " + whole + " and ends at " + end);
+            removeAll(file.path() + " is damaged after index " + whole + " and ends at " + end);
             return false;
         }
         if (!file.isOpen() && whole < end && entries.last() != null && entries.endsExactly()) {
@@ -175,12 +181,29 @@ public final class LogFiles {
         return true;
     }
 
-    private OptionalLong termAtStore(SegmentEntries newest) throws StartupException, IOException {
+    /** Ratis reads every file at the start. One that is damaged is not needed if the store has all its entries. */
+    private void verifyOlderFiles() throws StartupException, IOException {
+        for (int i = files.size() - 2; i >= 0; i--) {
+            SegmentFile file = files.get(i);
+            SegmentEntries entries = SegmentEntries.read(file);
+            if (!entries.reaches(file.lastIndex()) && file.lastIndex() <= applied.index()) {
+                LOG.warn(
+                        "CORRUPTION: {} is damaged at byte {}. Removing the Raft log up to index {}, which the store"
+                                + " covers. Check this disk",
+                        file.path(),
+                        entries.end(),
+                        file.lastIndex());
+                remove(files.subList(0, i + 1));
+                return;
+            }
+            requireWhole(file, entries, file.lastIndex());
+        }
+    }
+
+    private OptionalLong termAtStore(SegmentEntries newest) throws IOException {
         for (SegmentFile file : files.subList(0, files.size() - 1)) {
             if (file.first() <= applied.index() && applied.index() <= file.lastIndex()) {
-                SegmentEntries entries = SegmentEntries.read(file);
-                requireWhole(file, entries, file.lastIndex());
-                return entries.term(applied.index());
+                return SegmentEntries.read(file).term(applied.index());
             }
         }
         return newest.term(applied.index());
@@ -189,11 +212,11 @@ public final class LogFiles {
     private static void requireWhole(SegmentFile file, SegmentEntries entries, long end) throws StartupException {
         long whole = lastIndex(file, entries);
         if (whole < end) {
-            throw new StartupException(
-                    "the Raft log's file " + file.path() + " is damaged at byte " + entries.end() + ": entry "
-                            + (whole + 1) + " is incomplete, but it was followed by others, up to entry " + end
-                            + ", so it may have been acknowledged",
-                    StartupException.LOST_DATA_HINT);
+            throw StartupException.corrupted(
+                    file.path(),
+                    "the Raft log is damaged at byte " + entries.end() + ": entry " + (whole + 1)
+                            + " is incomplete, but it was followed by others, up to entry " + end
+                            + ", so it may have been acknowledged");
         }
     }
 
@@ -213,8 +236,7 @@ public final class LogFiles {
 
     private void removeAll(String why) throws IOException {
         LOG.warn(
-                "removing the Raft log in {}: {}, and the store is at {}. The store was fetched from another member and"
-                        + " has all the data that is needed",
+                "removing the Raft log in {}: {}, and the store is at {}. The store has all the data that is needed",
                 directory,
                 why,
                 applied);

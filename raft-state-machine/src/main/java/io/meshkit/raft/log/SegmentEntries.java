@@ -70,6 +70,11 @@ final class SegmentEntries {
         return last;
     }
 
+    /** Whether all entries up to the index are complete. */
+    boolean reaches(long index) {
+        return last != null && last.index() >= index;
+    }
+
     /** The offset after the last complete entry; 0 if even the header is incomplete. */
     int end() {
         return end;

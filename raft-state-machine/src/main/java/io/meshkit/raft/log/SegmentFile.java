@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,18 +26,23 @@ record SegmentFile(Path path, long first, OptionalLong last) {
     static List<SegmentFile> list(Path directory) throws IOException {
         List<SegmentFile> files = new ArrayList<>();
         for (Path path : DurableFiles.list(directory)) {
-            Matcher name = NAME.matcher(path.getFileName().toString());
-            if (!name.matches()) {
-                continue;
-            }
-            files.add(
-                    name.group(3) == null
-                            ? new SegmentFile(
-                                    path, Long.parseLong(name.group(1)), OptionalLong.of(Long.parseLong(name.group(2))))
-                            : new SegmentFile(path, Long.parseLong(name.group(3)), OptionalLong.empty()));
+            of(path).ifPresent(files::add);
         }
         files.sort(Comparator.comparingLong(SegmentFile::first));
         return files;
+    }
+
+    /** Empty if the name is not that of a log file. */
+    static Optional<SegmentFile> of(Path path) {
+        Matcher name = NAME.matcher(String.valueOf(path.getFileName()));
+        if (!name.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                name.group(3) == null
+                        ? new SegmentFile(
+                                path, Long.parseLong(name.group(1)), OptionalLong.of(Long.parseLong(name.group(2))))
+                        : new SegmentFile(path, Long.parseLong(name.group(3)), OptionalLong.empty()));
     }
 
     boolean isOpen() {

@@ -11,10 +11,14 @@ import io.meshkit.raft.RaftTimeouts;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.SnapshotPolicy;
 import io.meshkit.raft.StartupException;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,10 +72,73 @@ class DataDirectoryTest {
     }
 
     @Test
-    void damagedOrForeignIdentity_isRefused() throws Exception {
+    void anyFlippedBitOfTheIdentity_isDetectedOrHarmless() throws Exception {
         open(CLUSTER, "node-1").close();
-        Files.writeString(directory.resolve(Identity.FILE), "format=1\ncluster=nonsense\n");
-        requireRefused(CLUSTER, "node-1", "damaged");
+        Path file = directory.resolve(Identity.FILE);
+        Optional<Identity> sound = Identity.read(directory);
+        byte[] bytes = Files.readAllBytes(file);
+        for (int bit = 0; bit < bytes.length * Byte.SIZE; bit++) {
+            byte[] flipped = bytes.clone();
+            flipped[bit / Byte.SIZE] ^= (byte) (1 << (bit % Byte.SIZE));
+            Files.write(file, flipped);
+            try {
+                assertThat(Identity.read(directory)).as("bit %d", bit).isEqualTo(sound);
+            } catch (CorruptionException e) {
+                assertThat(e.file()).isEqualTo(file);
+            }
+        }
+    }
+
+    @Test
+    void unreadableTermAndVote_areCorruption() throws Exception {
+        open(CLUSTER, "node-1").close();
+        Path file = TermVoteFile.of(config(CLUSTER, "node-1", directory));
+        Files.writeString(file, Files.readString(file).replace("term=", "tern="));
+        assertThatThrownBy(() -> open(CLUSTER, "node-1"))
+                .isInstanceOf(CorruptionException.class)
+                .hasMessageContaining(file.toString());
+    }
+
+    @Test
+    void corruptedData_isSetAside_andOnlyReplacesACopyIfItWasComplete() throws Exception {
+        ReplicaConfig config = config(CLUSTER, "node-1", directory);
+        DamagedCopies copies = new DamagedCopies(directory);
+        open(CLUSTER, "node-1").close();
+        Path first = setAside(config, "2030-01-01T00:00:00Z");
+        assertThat(Identity.read(first).orElseThrow().phase()).isEqualTo(Identity.Phase.READY);
+        assertThat(first.resolve("reason")).content().startsWith("a wrong byte");
+        assertThat(LostData.why(config)).isEmpty();
+
+        Path whileReturning = setAside(config, "2030-01-01T12:00:00Z");
+        assertThat(first.resolve("raft")).isDirectory();
+
+        try (DataDirectory data = DataDirectory.open(config)) {
+            data.returned();
+        }
+        Path third = setAside(config, "2030-01-02T06:00:00Z");
+        assertThat(first.resolve("raft")).doesNotExist();
+        assertThat(whileReturning.resolve("raft")).doesNotExist();
+        assertThat(third.resolve("raft")).isDirectory();
+
+        mark("2030-01-02T07:00:00Z");
+        assertThat(copies.countWithin(Duration.ofDays(1))).isEqualTo(2);
+    }
+
+    private Path setAside(ReplicaConfig config, String time) throws Exception {
+        mark(time);
+        assertThat(LostData.why(config)).contains("a wrong byte");
+        LostData.beginAnew(config, 7);
+        return DurableFiles.list(new DamagedCopies(directory).location()).getLast();
+    }
+
+    private void mark(String time) throws IOException {
+        new DamagedCopies(directory).mark("a wrong byte");
+        Files.setLastModifiedTime(directory.resolve("corrupted"), FileTime.from(Instant.parse(time)));
+    }
+
+    @Test
+    void identityOfALaterVersion_isRefused() throws Exception {
+        open(CLUSTER, "node-1").close();
         Files.writeString(directory.resolve(Identity.FILE), "format=99\n");
         requireRefused(CLUSTER, "node-1", "format 99");
     }

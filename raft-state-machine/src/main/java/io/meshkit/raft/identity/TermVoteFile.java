@@ -1,0 +1,35 @@
+package io.meshkit.raft.identity;
+
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.log.LogFiles;
+import io.meshkit.storage.CorruptionException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Properties;
+
+/** The file in which Ratis stores the member's term and vote. It has no checksum, so only its form can be checked. */
+final class TermVoteFile {
+
+    private TermVoteFile() {}
+
+    static Path of(ReplicaConfig config) {
+        return LogFiles.directory(config).resolve("raft-meta");
+    }
+
+    /** @throws CorruptionException if Ratis could not read the file */
+    static void verify(ReplicaConfig config) throws IOException {
+        Path file = of(config);
+        Properties fields = new Properties();
+        try (InputStream in = Files.newInputStream(file)) {
+            fields.load(in);
+        } catch (IllegalArgumentException e) {
+            throw new CorruptionException(file, "it is not a properties file", e);
+        }
+        if (!fields.getProperty("term", "").matches("\\d{1,18}")
+                || !fields.getProperty("votedFor", "?").matches("[\\w.-]*")) {
+            throw new CorruptionException(file, "it does not hold a term and a vote");
+        }
+    }
+}

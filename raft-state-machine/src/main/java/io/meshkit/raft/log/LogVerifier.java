@@ -1,0 +1,54 @@
+package io.meshkit.raft.log;
+
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.storage.CorruptionException;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.OptionalInt;
+import java.util.function.LongConsumer;
+
+/** Verifies the checksums of the Raft log while Ratis appends to it, truncates it and purges it. */
+public final class LogVerifier {
+
+    private LogVerifier() {}
+
+    /**
+     * Reads every file of the log. The last entry is not judged, because it may be being written.
+     *
+     * @param bytesRead called after each file; it may block to limit the rate
+     * @throws CorruptionException for the first damaged file
+     */
+    public static void verify(ReplicaConfig config, LongConsumer bytesRead) throws IOException {
+        for (SegmentFile file : SegmentFile.list(LogFiles.directory(config))) {
+            OptionalInt offset = damage(file, bytesRead);
+            // A read that overlaps a write can see a gap, but not the same one twice.
+            if (offset.isPresent() && offset.equals(damage(file, bytesRead))) {
+                throw new CorruptionException(
+                        file.path(), "the log entry at byte " + offset.getAsInt() + " is invalid");
+            }
+        }
+    }
+
+    /** Whether the path names a file of a Raft log. */
+    public static boolean isSegment(Path path) {
+        return SegmentFile.of(path).isPresent();
+    }
+
+    private static OptionalInt damage(SegmentFile file, LongConsumer bytesRead) throws IOException {
+        SegmentEntries entries;
+        try {
+            entries = SegmentEntries.read(file);
+        } catch (NoSuchFileException e) {
+            // It was purged or renamed since it was listed.
+            return OptionalInt.empty();
+        }
+        // Ratis truncates a closed file between two entries before it renames the file.
+        boolean isDamaged = file.isOpen()
+                ? entries.hasRest() && entries.highestInRest().isPresent()
+                : !entries.reaches(file.lastIndex()) && (entries.last() == null || !entries.endsExactly());
+        OptionalInt offset = isDamaged ? OptionalInt.of(entries.end()) : OptionalInt.empty();
+        bytesRead.accept(entries.end());
+        return offset;
+    }
+}
