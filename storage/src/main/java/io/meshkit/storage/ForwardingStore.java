@@ -1,6 +1,7 @@
 package io.meshkit.storage;
 
 import java.nio.file.Path;
+import java.util.function.LongConsumer;
 
 /** Forwards all calls to another store, except those that a subclass overrides. Thread: as the other store. */
 public abstract class ForwardingStore extends ForwardingView implements OrderedStore {
@@ -29,6 +30,11 @@ public abstract class ForwardingStore extends ForwardingView implements OrderedS
     @Override
     public void checkpoint(Path directory) {
         store.checkpoint(directory);
+    }
+
+    @Override
+    public void verify(LongConsumer bytesRead) {
+        store.verify(bytesRead);
     }
 
     @Override

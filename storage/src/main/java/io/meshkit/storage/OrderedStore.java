@@ -1,6 +1,7 @@
 package io.meshkit.storage;
 
 import java.nio.file.Path;
+import java.util.function.LongConsumer;
 
 /**
  * A set of ordered tables with atomic batches, consistent snapshots and checkpoints.
@@ -33,6 +34,14 @@ public interface OrderedStore extends StoreView, AutoCloseable {
      * @throws StorageException if it exists or cannot be written
      */
     void checkpoint(Path directory);
+
+    /**
+     * Reads all of the store's files and verifies their checksums. Slow. A store without files has nothing to verify.
+     *
+     * @param bytesRead told the size of each piece that was read; it may wait to limit the rate, or throw to cancel
+     * @throws CorruptionException naming the first damaged or missing file
+     */
+    default void verify(LongConsumer bytesRead) {}
 
     /**
      * Additional disk space, in bytes, that the store may need temporarily to compact its files. 0 if it has no files.

@@ -27,7 +27,6 @@ import org.slf4j.LoggerFactory;
 final class Database implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Database.class);
     private static final String DEFAULT = "default"; // RocksDB requires it; we store nothing in it
-    private static final String CURRENT = "CURRENT";
 
     final Path directory;
     final RocksDB db;
@@ -97,20 +96,52 @@ final class Database implements AutoCloseable {
         return handle;
     }
 
-    /** Creates the directory. Table files without {@code CURRENT} are corrupted data, not a new database. */
+    /** Makes everything written so far durable. */
+    void flush() throws RocksDBException {
+        db.flush(options.flush, handles);
+        recordManifest();
+    }
+
+    private synchronized void recordManifest() throws RocksDBException {
+        try {
+            Manifest.of(db.getLiveFiles(false)).recordFlushed(directory);
+        } catch (IOException e) {
+            log.warn("{}: cannot record the length of the manifest; will retry at the next flush", directory, e);
+        }
+    }
+
+    /**
+     * Checks the files that the next start needs to find the table files.
+     *
+     * @return the number of bytes read
+     */
+    long verifyManifest() throws RocksDBException, IOException {
+        // RocksDB may begin a new manifest at any time.
+        db.disableFileDeletions();
+        try {
+            Manifest live = Manifest.of(db.getLiveFiles(false));
+            live.verify(directory);
+            Manifest named = Manifest.current(directory);
+            if (named.number() != live.number()) {
+                named.verify(directory);
+            }
+            return live.bytes();
+        } finally {
+            db.enableFileDeletions();
+        }
+    }
+
+    /** Creates the directory, or checks the manifest of the database in it before RocksDB changes any file. */
     private static void prepare(Path directory) {
         try {
             if (!Files.exists(directory)) {
                 Files.createDirectories(directory);
                 DurableFiles.sync(DurableFiles.parentOf(directory));
             }
-            if (Files.exists(directory.resolve(CURRENT))) {
-                return;
-            }
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "*.sst")) {
+            try (DirectoryStream<Path> files =
+                    Files.newDirectoryStream(directory, "{*.sst," + Manifest.CURRENT + "," + Manifest.FLUSHED + "}")) {
                 if (files.iterator().hasNext()) {
-                    throw new StorageException("cannot open " + directory + ": its data is corrupted (there are"
-                            + " table files but no " + CURRENT + "); restore a checkpoint or let the node resync");
+                    Manifest.current(directory).verify(directory);
                 }
             }
         } catch (IOException e) {
@@ -119,7 +150,7 @@ final class Database implements AutoCloseable {
     }
 
     private static void refuseUnknownTables(Path directory, List<Table> tables) {
-        if (!Files.exists(directory.resolve(CURRENT))) {
+        if (!Files.exists(directory.resolve(Manifest.CURRENT))) {
             return;
         }
         TreeSet<String> unknown = new TreeSet<>();

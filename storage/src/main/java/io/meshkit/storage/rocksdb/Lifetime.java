@@ -35,6 +35,12 @@ final class Lifetime {
         } while (!state.compareAndSet(seen, seen + 1));
     }
 
+    /** @throws IllegalStateException if the object is closed */
+    void requireOpen() {
+        acquire();
+        release();
+    }
+
     void release() {
         if (state.decrementAndGet() == CLOSED) {
             free.run();

@@ -71,7 +71,7 @@ final class NativeOptions implements AutoCloseable {
         WriteBufferManager buffers = own(new WriteBufferManager(options.writeBufferBytesMax(), cache));
         BloomFilter bloom = own(new BloomFilter(BLOOM_BITS_PER_KEY));
 
-        db = own(new DBOptions())
+        db = own(databaseOptions())
                 .setCreateIfMissing(true)
                 .setCreateMissingColumnFamilies(true)
                 // Without a WAL, only this makes all tables recover to the same batch.
@@ -122,6 +122,14 @@ final class NativeOptions implements AutoCloseable {
 
     ColumnFamilyOptions of(Table which) {
         return which.scattered() ? scatteredTable : table;
+    }
+
+    /** Makes RocksDB record a checksum of each whole table file, for which the Java API has no setter. */
+    private static DBOptions databaseOptions() {
+        Properties options = new Properties();
+        options.setProperty("file_checksum_gen_factory", "FileChecksumGenCrc32cFactory");
+        return Objects.requireNonNull(
+                DBOptions.getDBOptionsFromProps(options), "this build of RocksDB does not know " + options);
     }
 
     /** Options for which the Java API has no setter. */

@@ -2,19 +2,28 @@ package io.meshkit.storage.rocksdb;
 
 import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.StorageException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** Translates RocksDB errors for the operators of the node. */
 final class RocksDbErrors {
+    private static final Pattern STORE_FILE = Pattern.compile("\\b(\\d{6,}\\.sst|(MANIFEST|OPTIONS)-\\d{6,})\\b");
+
     private RocksDbErrors() {}
 
     /** @param doing the failed action, as in "cannot {doing} /data" */
     static StorageException explain(String doing, Path directory, RocksDBException e) {
-        if (has(e.getStatus(), Status.Code.Corruption)) {
-            return new CorruptionException(directory, "cannot " + doing + " it (" + e.getMessage() + ")", e);
+        String detail = String.valueOf(e.getMessage());
+        Matcher named = STORE_FILE.matcher(detail.replace(directory.toString(), ""));
+        Path file = named.find() ? directory.resolve(named.group()) : directory;
+        boolean missing = detail.contains("No such file") && Files.notExists(file);
+        if (has(e.getStatus(), Status.Code.Corruption) || missing || (detail.contains("pread") && isUnreadable(e))) {
+            return new CorruptionException(file, "cannot " + doing + " the store (" + detail + ")", e);
         }
         return new StorageException("cannot " + doing + " " + directory + ": " + meaning(e), e);
     }
@@ -29,6 +38,15 @@ final class RocksDbErrors {
             return "the disk is full (" + detail + ")";
         }
         return detail;
+    }
+
+    /** Whether a failed read is what a bad sector causes. */
+    static boolean isUnreadable(Exception e) {
+        return String.valueOf(e.getMessage()).contains("Input/output error");
+    }
+
+    static boolean isIoError(RocksDBException e) {
+        return has(e.getStatus(), Status.Code.IOError);
     }
 
     private static boolean isLocked(String detail) {

@@ -1,5 +1,6 @@
 package io.meshkit.storage.rocksdb;
 
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.Cursor;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.Keys;
@@ -19,6 +20,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
@@ -151,7 +153,7 @@ public final class RocksDbStore implements OrderedStore {
     public void flush() {
         lifetime.acquire();
         try {
-            database.db.flush(database.options.flush, database.handles);
+            database.flush();
         } catch (RocksDBException e) {
             throw RocksDbErrors.explain("flush", database.directory, e);
         } finally {
@@ -171,7 +173,7 @@ public final class RocksDbStore implements OrderedStore {
             DurableFiles.syncTree(directory);
             DurableFiles.sync(DurableFiles.parentOf(directory));
         } catch (RocksDBException e) {
-            throw RocksDbErrors.explain("write the checkpoint", directory, e);
+            throw RocksDbErrors.explain("write a checkpoint of", database.directory, e);
         } catch (IOException e) {
             throw new StorageException("cannot write the checkpoint " + directory, e);
         } finally {
@@ -193,17 +195,53 @@ public final class RocksDbStore implements OrderedStore {
         }
     }
 
-    /**
-     * Reads every block of every table file and verifies its checksum. Slow: reads the whole store.
-     *
-     * @throws StorageException if a checksum does not match
-     */
+    /** As {@link #verify(LongConsumer)}, at full speed. */
     public void verify() {
+        verify(bytes -> {});
+    }
+
+    /** Does not delay {@link #close()}, which makes it throw IllegalStateException. */
+    @Override
+    public void verify(LongConsumer bytesRead) {
+        try {
+            bytesRead.accept(verifyManifest());
+            for (TableFile file : liveFiles()) {
+                verify(file, bytesRead);
+            }
+        } catch (IOException e) {
+            throw new StorageException("cannot verify " + database.directory, e);
+        }
+    }
+
+    private void verify(TableFile file, LongConsumer bytesRead) throws IOException {
+        try {
+            file.verify(bytes -> {
+                lifetime.requireOpen();
+                bytesRead.accept(bytes);
+            });
+        } catch (CorruptionException e) {
+            // A compaction may have replaced the file meanwhile.
+            if (liveFiles().contains(file)) {
+                throw e;
+            }
+        }
+    }
+
+    private long verifyManifest() throws IOException {
         lifetime.acquire();
         try {
-            database.db.verifyChecksum();
+            return database.verifyManifest();
         } catch (RocksDBException e) {
             throw RocksDbErrors.explain("verify", database.directory, e);
+        } finally {
+            lifetime.release();
+        }
+    }
+
+    private List<TableFile> liveFiles() {
+        lifetime.acquire();
+        try {
+            return TableFile.live(database);
         } finally {
             lifetime.release();
         }
@@ -237,7 +275,7 @@ public final class RocksDbStore implements OrderedStore {
     /** Runs once nothing uses the database any more. */
     private void free() {
         try {
-            database.db.flush(database.options.flush, database.handles);
+            database.flush();
         } catch (RocksDBException e) {
             log.warn("{}: the last flush failed; the log will replay what it misses", database.directory, e);
         }

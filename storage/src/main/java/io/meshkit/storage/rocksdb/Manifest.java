@@ -1,0 +1,178 @@
+package io.meshkit.storage.rocksdb;
+
+import io.meshkit.storage.CorruptionException;
+import io.meshkit.storage.DurableFiles;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.rocksdb.RocksDB;
+
+/**
+ * The file in which RocksDB lists its table files, with a length up to which it is known to be on disk.
+ *
+ * <p>RocksDB takes a manifest that is truncated, or has a damaged length in its last block, for one that a crash
+ * interrupted. It then opens an older state and deletes the newer table files. The store therefore checks the manifest
+ * before RocksDB sees it, and records its length in the file {@code FLUSHED} after each flush.
+ */
+record Manifest(long number, long bytes) {
+    static final String CURRENT = "CURRENT";
+    static final String FLUSHED = "FLUSHED";
+
+    private static final String PREFIX = "MANIFEST-";
+    private static final Pattern CURRENT_CONTENT = Pattern.compile(PREFIX + "\\d{6,18}\n");
+    private static final int SMALL_FILE_BYTES_MAX = 64;
+    private static final int FLUSHED_BYTES = 2 * Long.BYTES + Integer.BYTES;
+
+    // RocksDB's log format: blocks of records, each with a masked CRC32C (4 bytes), a length (2) and a type (1).
+    private static final int BLOCK_BYTES = 32 << 10;
+    private static final int LENGTH_OFFSET = 4;
+    private static final int TYPE_OFFSET = 6;
+    private static final int HEADER_BYTES = 7;
+    private static final int CRC_ROTATION = 15;
+    private static final int CRC_DELTA = 0xa282ead8;
+
+    static Manifest of(RocksDB.LiveFiles live) {
+        for (String file : live.files) {
+            int at = file.indexOf(PREFIX);
+            if (at >= 0) {
+                return new Manifest(Long.parseLong(file.substring(at + PREFIX.length())), live.manifestFileSize);
+            }
+        }
+        throw new IllegalStateException("RocksDB lists no manifest: " + live.files);
+    }
+
+    /** The manifest that RocksDB would open, with the length that it had at the last recorded flush. */
+    static Manifest current(Path directory) throws IOException {
+        // Read first, because an open store may begin a newer manifest meanwhile.
+        Optional<Manifest> recorded = flushed(directory);
+        Path pointer = directory.resolve(CURRENT);
+        if (Files.notExists(pointer)) {
+            throw new CorruptionException(pointer, "the file is missing");
+        }
+        String content = new String(readSmall(pointer), StandardCharsets.ISO_8859_1);
+        if (!CURRENT_CONTENT.matcher(content).matches()) {
+            throw new CorruptionException(pointer, "it does not name a manifest");
+        }
+        Manifest named = new Manifest(Long.parseLong(content.strip().substring(PREFIX.length())), 0);
+        Manifest flushed = recorded.orElse(named);
+        if (named.number < flushed.number || (Files.notExists(named.file(directory)) && hasManifest(directory))) {
+            throw new CorruptionException(pointer, content.strip() + " is not the newest manifest");
+        }
+        return flushed.number == named.number ? flushed : named;
+    }
+
+    private static boolean hasManifest(Path directory) throws IOException {
+        return DurableFiles.list(directory).stream()
+                .anyMatch(file -> file.getFileName().toString().startsWith(PREFIX));
+    }
+
+    /** Empty if the file is missing or damaged, which a crash or an older version may cause. */
+    private static Optional<Manifest> flushed(Path directory) throws IOException {
+        Path file = directory.resolve(FLUSHED);
+        ByteBuffer content = ByteBuffer.wrap(Files.exists(file) ? readSmall(file) : new byte[0]);
+        if (content.remaining() != FLUSHED_BYTES) {
+            return Optional.empty();
+        }
+        Manifest flushed = new Manifest(content.getLong(), content.getLong());
+        return content.rewind().equals(flushed.encode()) ? Optional.of(flushed) : Optional.empty();
+    }
+
+    private static byte[] readSmall(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(SMALL_FILE_BYTES_MAX);
+        }
+    }
+
+    /** Needs no sync: RocksDB has synced this much of the manifest, and an older or torn record claims less. */
+    void recordFlushed(Path directory) throws IOException {
+        Files.write(directory.resolve(FLUSHED), encode().array());
+    }
+
+    private ByteBuffer encode() {
+        ByteBuffer content = ByteBuffer.allocate(FLUSHED_BYTES).putLong(number).putLong(bytes);
+        CRC32C crc = new CRC32C();
+        crc.update(content.array(), 0, content.position());
+        return content.putInt((int) crc.getValue()).rewind();
+    }
+
+    Path file(Path directory) {
+        String digits = Long.toString(number);
+        return directory.resolve(PREFIX + "0".repeat(Math.max(0, 6 - digits.length())) + digits);
+    }
+
+    /**
+     * Checks the checksum of every record. Beyond {@link #bytes}, the file may end in the middle of a record.
+     *
+     * @throws CorruptionException if the file is missing, damaged or too short
+     */
+    void verify(Path directory) throws IOException {
+        Path file = file(directory);
+        if (Files.notExists(file)) {
+            throw new CorruptionException(file, "the file is missing");
+        }
+        long sound = 0;
+        try (InputStream in = Files.newInputStream(file)) {
+            int soundInBlock;
+            do {
+                soundInBlock = soundBytes(file, sound, in.readNBytes(BLOCK_BYTES));
+                sound += soundInBlock;
+            } while (soundInBlock == BLOCK_BYTES);
+        }
+        if (sound < Math.max(bytes, 1)) {
+            throw new CorruptionException(file, "its records end at byte " + sound + ", but more were written");
+        }
+    }
+
+    /** The length of the block's complete records and padding. */
+    private static int soundBytes(Path file, long blockOffset, byte[] block) {
+        ByteBuffer fields = ByteBuffer.wrap(block).order(ByteOrder.LITTLE_ENDIAN);
+        int at = 0;
+        while (block.length - at >= HEADER_BYTES) {
+            int expected = Integer.rotateLeft(fields.getInt(at) - CRC_DELTA, CRC_ROTATION);
+            int end = at + HEADER_BYTES + Short.toUnsignedInt(fields.getShort(at + LENGTH_OFFSET));
+            if (end <= block.length && crc(block, at + TYPE_OFFSET, end) == expected) {
+                at = end;
+            } else if (isZero(block, at)
+                    || (end > block.length && end <= BLOCK_BYTES && !endsEarlier(block, at, expected))) {
+                return at; // The write of this record was interrupted, or is in progress.
+            } else {
+                throw new CorruptionException(file, "the record at byte " + (blockOffset + at) + " is damaged");
+            }
+        }
+        return block.length == BLOCK_BYTES ? BLOCK_BYTES : at;
+    }
+
+    private static int crc(byte[] block, int from, int to) {
+        CRC32C crc = new CRC32C();
+        crc.update(block, from, to - from);
+        return (int) crc.getValue();
+    }
+
+    /** Whether the record is complete and only its length is wrong. */
+    private static boolean endsEarlier(byte[] block, int at, int expected) {
+        CRC32C crc = new CRC32C();
+        for (int i = at + TYPE_OFFSET; i < block.length; i++) {
+            crc.update(block[i]);
+            if ((int) crc.getValue() == expected) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean isZero(byte[] block, int from) {
+        for (int i = from; i < block.length; i++) {
+            if (block[i] != 0) {
+                return false;
+            }
+        }
+        return true;
+    }
+}

@@ -1,0 +1,96 @@
+package io.meshkit.storage.rocksdb;
+
+import io.meshkit.storage.CorruptionException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.function.LongConsumer;
+import java.util.zip.CRC32C;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.SstFileReader;
+
+/**
+ * A table file as the manifest describes it.
+ *
+ * @param crc CRC32C of the whole file; empty if a version that did not record it has written the file
+ */
+record TableFile(Path path, long bytes, OptionalInt crc) {
+    private static final int CHUNK_BYTES = 256 << 10;
+
+    static List<TableFile> live(Database database) {
+        return database.db.getLiveFilesMetaData().stream()
+                .map(file -> of(database.directory, file))
+                .toList();
+    }
+
+    private static TableFile of(Path directory, LiveFileMetaData file) {
+        byte[] checksum = file.fileChecksum();
+        return new TableFile(
+                directory.resolve(file.fileName().substring(file.fileName().lastIndexOf('/') + 1)),
+                file.size(),
+                checksum != null && checksum.length == Integer.BYTES
+                        ? OptionalInt.of(ByteBuffer.wrap(checksum).getInt())
+                        : OptionalInt.empty());
+    }
+
+    /** Reads the file, bypassing the block cache. The store need not stay open meanwhile. */
+    void verify(LongConsumer bytesRead) throws IOException {
+        try {
+            long found = Files.size(path);
+            if (found != bytes) {
+                throw new CorruptionException(path, "it has " + found + " bytes instead of " + bytes);
+            }
+            // Without a checksum too: this paces the reading, and RocksDB then finds the file in the page cache.
+            int computed = read(bytesRead);
+            if (crc.isEmpty()) {
+                verifyBlocks();
+            } else if (computed != crc.getAsInt()) {
+                throw new CorruptionException(path, "its checksum does not match");
+            }
+        } catch (NoSuchFileException e) {
+            throw new CorruptionException(path, "the file is missing", e);
+        } catch (IOException e) {
+            if (RocksDbErrors.isUnreadable(e)) {
+                throw new CorruptionException(path, "the disk cannot read it", e);
+            }
+            throw e;
+        }
+    }
+
+    private int read(LongConsumer bytesRead) throws IOException {
+        CRC32C computed = new CRC32C();
+        byte[] chunk = new byte[Math.clamp(bytes, 1, CHUNK_BYTES)];
+        try (InputStream in = Files.newInputStream(path)) {
+            for (int read = in.read(chunk); read >= 0; read = in.read(chunk)) {
+                computed.update(chunk, 0, read);
+                bytesRead.accept(read);
+            }
+        }
+        return (int) computed.getValue();
+    }
+
+    private void verifyBlocks() throws IOException {
+        // Only with a filter policy does RocksDB read the partitions of the filter.
+        try (BloomFilter bloom = new BloomFilter();
+                Options options =
+                        new Options().setTableFormatConfig(new BlockBasedTableConfig().setFilterPolicy(bloom));
+                SstFileReader reader = new SstFileReader(options)) {
+            reader.open(path.toString());
+            reader.verifyChecksum();
+        } catch (RocksDBException e) {
+            if (RocksDbErrors.isIoError(e) && Files.exists(path)) {
+                throw new IOException(e);
+            }
+            throw new CorruptionException(path, String.valueOf(e.getMessage()), e);
+        }
+    }
+}
