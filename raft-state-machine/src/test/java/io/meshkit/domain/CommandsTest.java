@@ -36,6 +36,7 @@ import io.meshkit.v1.InstallQuorumKeyRequest;
 import io.meshkit.v1.InvalidateRegionRequest;
 import io.meshkit.v1.Leaders;
 import io.meshkit.v1.Leases;
+import io.meshkit.v1.MoveDeadlinesRequest;
 import io.meshkit.v1.MoveShardsRequest;
 import io.meshkit.v1.NoteMemberRequest;
 import io.meshkit.v1.NoteReloadRequest;
@@ -80,6 +81,7 @@ class CommandsTest {
             ForgetExpiredRequest.getDescriptor(),
             RemoveLeftPeersRequest.getDescriptor(),
             RewindLogTimeRequest.getDescriptor(),
+            MoveDeadlinesRequest.getDescriptor(),
             SetPeerLimitRequest.getDescriptor(),
             IndexShardLabelsRequest.getDescriptor(),
             RecoverRequest.getDescriptor(),

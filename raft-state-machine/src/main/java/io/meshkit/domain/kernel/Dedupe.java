@@ -229,6 +229,42 @@ public final class Dedupe {
         }
     }
 
+    /**
+     * Makes the outcomes and accounts that were stored while log time was ahead expire as if they were stored now.
+     *
+     * @return whether there may be more than {@code rowsMax} of them
+     */
+    public static boolean shorten(CommandContext context, int rowsMax) {
+        Overlay overlay = context.overlay();
+        long expiresAtMs = OutcomeAccount.expiresAtMs(context.limits(), context.timeMs());
+        List<byte[]> late = new ArrayList<>();
+        try (Cursor cursor = overlay.scan(Tables.DEDUPE_EXPIRY, RowKeys.dedupeExpiryBound(expiresAtMs + 1), null)) {
+            while (late.size() < rowsMax && cursor.next()) {
+                late.add(cursor.key());
+            }
+        }
+        long bytes = 0;
+        for (byte[] expiryKey : late) {
+            if (bytes >= Budget.STEPS_BYTES_MAX) {
+                return true;
+            }
+            byte[] key = RowKeys.dedupeRowOf(expiryKey);
+            byte[] row = overlay.get(OutcomeAccount.tableOf(key), key);
+            overlay.delete(Tables.DEDUPE_EXPIRY, expiryKey);
+            if (row == null) {
+                continue;
+            }
+            bytes += row.length;
+            if (OutcomeAccount.tableOf(key).equals(Tables.DEDUPE)) {
+                put(overlay, key, Bytes.parse(DedupeRow.parser(), row).toBuilder(), expiresAtMs);
+            } else {
+                overlay.put(Tables.META, key, OutcomeAccount.expiringBy(row, expiresAtMs));
+                overlay.put(Tables.DEDUPE_EXPIRY, RowKeys.dedupeExpiry(expiresAtMs, key), Bytes.NONE);
+            }
+        }
+        return late.size() == rowsMax;
+    }
+
     static ErrorDetail reused(String requestId) {
         return Errors.ofField(
                 ErrorCode.INVALID_REQUEST,

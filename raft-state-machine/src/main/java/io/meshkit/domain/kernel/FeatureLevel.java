@@ -59,6 +59,9 @@ public final class FeatureLevel {
     /** Once the limit on a kind of record is reached, each principal can still create a few from a reserve. */
     public static final int RESERVES = 4;
 
+    /** Stored deadlines follow log time when it is moved back. */
+    public static final int DEADLINES = 4;
+
     /** The highest level that this version supports. Levels 1 to 3 are released and must not change. */
     public static final int NEWEST = 4;
 

@@ -42,7 +42,12 @@ public final class FencingFloor {
 
     /** When the state last took the place of another, Unix ms; long ago if it never did. */
     public static long raisedAtMs(StateRow state) {
-        return state.getEpochBase() / PER_MS;
+        return raisedAtMs(state.getRaisedAtMs(), state.getEpochBase());
+    }
+
+    /** Below feature level 4 the time is not stored, and the floor tells it. */
+    static long raisedAtMs(long storedMs, long epochBase) {
+        return storedMs > 0 ? storedMs : epochBase / PER_MS;
     }
 
     /** Why numbers cannot continue from the floor, or null. */

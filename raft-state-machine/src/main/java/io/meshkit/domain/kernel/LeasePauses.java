@@ -10,7 +10,7 @@ import io.meshkit.storage.Cursor;
 import io.meshkit.storage.Keys;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.ErrorDetail;
-import io.meshkit.v1.TimeRow;
+import io.meshkit.v1.LeasePauseRow;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +40,18 @@ public final class LeasePauses {
     /** Stages the pause, unless a longer one exists. */
     public static void extend(CommandContext context, String name, long untilMs) {
         if (untilMs > untilMs(context.view(), name)) {
-            context.putMeta(key(name), TimeRow.newBuilder().setUnixMs(untilMs).build());
+            context.putMeta(key(name), LeasePauseRow.newBuilder().setUntilMs(untilMs).build());
         }
     }
 
     /** Stages the removal of all pauses. */
     public static void clear(CommandContext context) {
-        context.overlay().clear(KeyRange.prefix(Tables.META, key(ALL)));
+        context.overlay().clear(rows());
+    }
+
+    /** The rows of all pauses. */
+    public static KeyRange rows() {
+        return KeyRange.prefix(Tables.META, key(ALL));
     }
 
     /** The end of the longest pause, Unix ms; 0 if there is none. */
@@ -55,7 +60,7 @@ public final class LeasePauses {
         try (Cursor rows = view.scan(Tables.META, key(ALL), Keys.prefixEnd(key(ALL)))) {
             while (rows.next()) {
                 last = Math.max(
-                        last, Bytes.parse(TimeRow.parser(), rows.value()).getUnixMs());
+                        last, Bytes.parse(LeasePauseRow.parser(), rows.value()).getUntilMs());
             }
         }
         return last;
@@ -78,7 +83,7 @@ public final class LeasePauses {
 
     private static long untilMs(StoreView view, String name) {
         byte[] row = view.get(Tables.META, key(name));
-        return row == null ? 0 : Bytes.parse(TimeRow.parser(), row).getUnixMs();
+        return row == null ? 0 : Bytes.parse(LeasePauseRow.parser(), row).getUntilMs();
     }
 
     private static byte[] key(String name) {

@@ -11,6 +11,9 @@ import java.util.List;
 
 /** Moves log time back, and orders audit entries by time in spite of that (ADR-0004). */
 public final class LogTime {
+    /** Sorts before the key of every record. */
+    static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
+
     private LogTime() {}
 
     /** Sets log time to an earlier time, and records that in the audit history. A later time changes nothing. */
@@ -19,17 +22,43 @@ public final class LogTime {
         if (timeMs >= counters.timeMs) {
             return;
         }
+        LogTimeRewind.Builder rewind =
+                LogTimeRewind.newBuilder().setRevision(context.nextRevision()).setTimeMs(timeMs);
+        if (counters.featureLevel >= FeatureLevel.DEADLINES) {
+            rewind.setFromMs(counters.timeMs);
+            counters.raisedAtMs = Math.min(timeMs, FencingFloor.raisedAtMs(counters.raisedAtMs, counters.epochBase));
+            counters.deadlinesFromKey = FIRST_KEY;
+        }
         counters.timeMs = timeMs;
         // New outcomes expire before the place where the last sweep has stopped.
         counters.dedupeSweptKey = ByteString.EMPTY;
         List<LogTimeRewind> rewinds = new ArrayList<>(counters.rewinds);
         rewinds.removeIf(earlier -> earlier.getTimeMs() >= timeMs || earlier.getRevision() <= counters.auditOldest);
-        rewinds.add(LogTimeRewind.newBuilder()
-                .setRevision(context.nextRevision())
-                .setTimeMs(timeMs)
-                .build());
+        rewinds.add(rewind.build());
         counters.rewinds = List.copyOf(rewinds);
         context.event();
+    }
+
+    /**
+     * How far the clock was ahead when it showed a time that is later than log time. If no rewind tells, as for a record
+     * of another registry, that time counts as now.
+     */
+    public static long aheadMs(CommandContext context, long futureMs) {
+        for (LogTimeRewind rewind : context.counters().rewinds.reversed()) {
+            if (futureMs <= rewind.getFromMs()) {
+                return rewind.getFromMs() - rewind.getTimeMs();
+            }
+        }
+        return futureMs - context.timeMs();
+    }
+
+    /** The key from which records may be dated later than log time; empty if none is. */
+    public static ByteString deadlinesFromKey(CommandContext context) {
+        return context.counters().deadlinesFromKey;
+    }
+
+    public static void deadlinesFromKey(CommandContext context, ByteString key) {
+        context.counters().deadlinesFromKey = key;
     }
 
     /**

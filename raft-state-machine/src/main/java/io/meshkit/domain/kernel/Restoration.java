@@ -40,7 +40,7 @@ public final class Restoration {
     }
 
     /** Why nobody but the restore itself is answered now, or null. */
-    static @Nullable ErrorDetail refusal(@Nullable RestoreRow running) {
+    public static @Nullable ErrorDetail refusal(@Nullable RestoreRow running) {
         return running == null
                 ? null
                 : Errors.of(

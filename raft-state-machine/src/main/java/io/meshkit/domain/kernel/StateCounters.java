@@ -68,6 +68,11 @@ final class StateCounters {
     /** Immutable. */
     List<LogTimeRewind> rewinds;
 
+    long raisedAtMs;
+
+    /** Empty unless records may be dated later than log time. */
+    ByteString deadlinesFromKey;
+
     /** Shared with copies, because few commands change it: it is replaced, never changed in place. */
     private TreeMap<String, Long> counts;
 
@@ -96,6 +101,8 @@ final class StateCounters {
         lastModRevision = row.getLastModRevision();
         journalGaps = row.getJournalGapsList();
         rewinds = row.getRewindsList();
+        raisedAtMs = row.getRaisedAtMs();
+        deadlinesFromKey = row.getDeadlinesFromKey();
         counts = new TreeMap<>();
         for (StateRow.RecordCount count : row.getCountsList()) {
             counts.put(count.getKind(), count.getRecords());
@@ -127,6 +134,8 @@ final class StateCounters {
         lastModRevision = other.lastModRevision;
         journalGaps = other.journalGaps;
         rewinds = other.rewinds;
+        raisedAtMs = other.raisedAtMs;
+        deadlinesFromKey = other.deadlinesFromKey;
         counts = other.counts;
     }
 
@@ -153,6 +162,11 @@ final class StateCounters {
         lastGrant = floor;
         epochBase = floor;
         failoverEpoch = floor;
+        if (featureLevel >= FeatureLevel.DEADLINES) {
+            raisedAtMs = timeMs;
+            // The records come from another registry, whose clock may have been ahead.
+            deadlinesFromKey = LogTime.FIRST_KEY;
+        }
     }
 
     /** Makes the next audit entry that of the revision, and keeps the earlier entries. */
@@ -229,7 +243,9 @@ final class StateCounters {
         row.setEpochBase(epochBase)
                 .setLastModRevision(lastModRevision)
                 .addAllJournalGaps(journalGaps)
-                .addAllRewinds(rewinds);
+                .addAllRewinds(rewinds)
+                .setRaisedAtMs(raisedAtMs)
+                .setDeadlinesFromKey(deadlinesFromKey);
         for (Map.Entry<String, Long> count : counts.entrySet()) {
             row.addCountsBuilder().setKind(count.getKey()).setRecords(count.getValue());
         }

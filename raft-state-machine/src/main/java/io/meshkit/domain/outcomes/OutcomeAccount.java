@@ -63,6 +63,28 @@ public final class OutcomeAccount {
         return RecordReferences.INLINE_BYTES_MAX + (long) changes * FREE_BYTES_PER_CHANGE;
     }
 
+    /** When a charge that is made at that time expires: at the end of the period in which its outcome does. */
+    public static long expiresAtMs(DomainLimits limits, long timeMs) {
+        long periodMs = Math.ceilDiv(limits.dedupeRetentionMs(), PERIODS);
+        return Math.ceilDiv(timeMs + limits.dedupeRetentionMs(), periodMs) * periodMs;
+    }
+
+    /** The row of an account, with the charges that would expire later moved to that time. */
+    public static byte[] expiringBy(byte[] row, long expiresAtMs) {
+        TreeMap<Long, Long> charges = new TreeMap<>();
+        for (OutcomeAccountRow.Charge charge :
+                Bytes.parse(OutcomeAccountRow.parser(), row).getChargesList()) {
+            charges.merge(Math.min(charge.getExpiresAtMs(), expiresAtMs), charge.getBytes(), Long::sum);
+        }
+        return row(charges);
+    }
+
+    private static byte[] row(TreeMap<Long, Long> charges) {
+        OutcomeAccountRow.Builder row = OutcomeAccountRow.newBuilder();
+        charges.forEach((at, sum) -> row.addChargesBuilder().setExpiresAtMs(at).setBytes(sum));
+        return Bytes.of(row.build());
+    }
+
     /** Why no more can be charged now, or null. */
     public @Nullable ErrorDetail refusal() {
         long bytes = 0;
@@ -86,15 +108,12 @@ public final class OutcomeAccount {
 
     /** Charges an outcome that is stored now. */
     public void charge(long bytes) {
-        long periodMs = Math.ceilDiv(limits.dedupeRetentionMs(), PERIODS);
-        long expiresAtMs = Math.ceilDiv(timeMs + limits.dedupeRetentionMs(), periodMs) * periodMs;
+        long expiresAtMs = expiresAtMs(limits, timeMs);
         TreeMap<Long, Long> charges = new TreeMap<>();
         stored.forEach(charge -> charges.put(charge.getExpiresAtMs(), charge.getBytes()));
         charges.headMap(timeMs, true).clear();
         charges.merge(expiresAtMs, bytes, Long::sum);
-        OutcomeAccountRow.Builder row = OutcomeAccountRow.newBuilder();
-        charges.forEach((at, sum) -> row.addChargesBuilder().setExpiresAtMs(at).setBytes(sum));
-        overlay.put(Tables.META, key, Bytes.of(row.build()));
+        overlay.put(Tables.META, key, row(charges));
         long sweptAtMs = stored.isEmpty() ? 0 : stored.getLast().getExpiresAtMs();
         if (sweptAtMs != charges.lastKey()) {
             if (!stored.isEmpty()) {

@@ -6,6 +6,7 @@ import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.RecordKind;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.KeyRange;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.rows.Tables;
 import io.meshkit.domain.validation.DomainLimits;
@@ -70,6 +71,11 @@ public final class TokenKind implements RecordKind<AccessToken> {
     public static long lastUsedMs(StoreView view, String id) {
         byte[] row = view.get(Tables.META, useKey(id));
         return row == null ? 0 : Bytes.parse(TokenUseRow.parser(), row).getLastUsedAtMs();
+    }
+
+    /** The rows that hold the last uses. */
+    public static KeyRange useRows() {
+        return KeyRange.prefix(Tables.META, useKey(""));
     }
 
     private static byte[] useKey(String id) {

@@ -3,21 +3,22 @@ package io.meshkit.domain.upkeep;
 import com.google.protobuf.Message;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
-import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.records.PeerIndexes;
 import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Tokens;
+import io.meshkit.domain.time.Deadlines;
+import io.meshkit.domain.time.RewindHandler;
 import io.meshkit.domain.validation.Check;
 import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.IndexShardLabelsRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
+import io.meshkit.v1.MoveDeadlinesRequest;
 import io.meshkit.v1.NoteReloadRequest;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.RemoveLeftPeersRequest;
-import io.meshkit.v1.RewindLogTimeRequest;
 import io.meshkit.v1.SetPeerLimitRequest;
 import io.meshkit.v1.UpkeepResponse;
 import java.util.List;
@@ -46,10 +47,11 @@ public final class UpkeepHandlers {
                         SetPeerLimitRequest.getDefaultInstance(),
                         UpkeepHandlers::check,
                         (context, request) -> context.limitPeers(request.getPeersMax())),
+                new RewindHandler(),
                 new Upkeep<>(
-                        RewindLogTimeRequest.getDefaultInstance(),
-                        UpkeepHandlers::check,
-                        (context, request) -> LogTime.rewind(context, request.getTimeMs())),
+                        MoveDeadlinesRequest.getDefaultInstance(),
+                        (request, check) -> {},
+                        (context, request) -> Deadlines.nextStep(context)),
                 new Upkeep<>(
                         NoteReloadRequest.getDefaultInstance(),
                         (request, check) -> {},
@@ -104,10 +106,6 @@ public final class UpkeepHandlers {
 
     private static void check(RaiseFeatureLevelRequest request, Check check) {
         check.that(request.getLevel() > 0, "level", "the level is " + request.getLevel(), "a feature level ≥ 1");
-    }
-
-    private static void check(RewindLogTimeRequest request, Check check) {
-        check.that(request.getTimeMs() > 0, "timeMs", "the time is " + request.getTimeMs(), "a time after 1970");
     }
 
     private static void check(SetPeerLimitRequest request, Check check) {

@@ -10,6 +10,7 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.policies.ExpiredApprovals;
 import io.meshkit.domain.records.ShardLabels;
 import io.meshkit.domain.rows.Tokens;
+import io.meshkit.domain.time.Deadlines;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.RestoreFile;
 import io.meshkit.server.clock.CheckedClock;
@@ -23,6 +24,7 @@ import io.meshkit.v1.CompactJournalRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.IndexShardLabelsRequest;
 import io.meshkit.v1.InstallQuorumKeyRequest;
+import io.meshkit.v1.MoveDeadlinesRequest;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.SeedAccessRequest;
@@ -40,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Maintains the state while this node leads: starts a new quorum at the newest feature level, installs the quorum's
  * key, imports the access file of the first start, sets the limit on peers, compacts the journal, completes the index of
- * shard labels, and removes expired approvals and peers that left long ago.
+ * shard labels, moves deadlines back with log time, and removes expired approvals and peers that left long ago.
  *
  * <p>Checks at intervals, and proposes at most one command at a time, so that upkeep never crowds out a mutation.
  * Thread: its own.
@@ -202,6 +204,9 @@ public final class LeaderUpkeep implements AutoCloseable {
                 if (restored.isPresent()) {
                     return restored.get();
                 }
+            }
+            if (Deadlines.needStep(view)) {
+                return MoveDeadlinesRequest.getDefaultInstance();
             }
             long limit = peersMax.getAsLong();
             if (limit > 0

@@ -1,0 +1,148 @@
+package io.meshkit.domain.time;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
+import io.meshkit.domain.budget.Budget;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.Dedupe;
+import io.meshkit.domain.kernel.LeasePauses;
+import io.meshkit.domain.kernel.LogTime;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.kernel.RecordRef;
+import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.records.PeerIndexes;
+import io.meshkit.domain.records.PeerKind;
+import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.records.TokenKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.KeyRange;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.AccessToken;
+import io.meshkit.v1.LeasePauseRow;
+import io.meshkit.v1.Peer;
+import io.meshkit.v1.RegionRole;
+import io.meshkit.v1.RegistryRecord;
+import io.meshkit.v1.RestoreRow;
+import io.meshkit.v1.StateRow;
+import io.meshkit.v1.TokenUseRow;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * Applies {@link StoredTimes} to the state after log time was moved back, or the records came from another registry.
+ *
+ * <p>The small rows of the meta table move together with log time. Records and stored outcomes can be many, so the leader
+ * moves them in steps. A record gets a new revision, because watchers, backups and other regions must see the change.
+ */
+public final class Deadlines {
+    private static final int ROWS_PER_STEP = 1_000;
+
+    /** The rows of the meta table that hold times which move. */
+    static final List<MetaRows> META_ROWS = List.of(
+            new MetaRows(LeasePauses.rows(), LeasePauseRow.getDefaultInstance()),
+            new MetaRows(TokenKind.useRows(), TokenUseRow.getDefaultInstance()));
+
+    /** Sorted by tag. A peer is removed some time after its last change, if it has left. */
+    private static final List<RecordKind<?>> KINDS = RecordKinds.ALL.stream()
+            .filter(kind -> kind.equals(PeerKind.PEER)
+                    || StoredTimes.moves(RegistryRecord.getDescriptor()
+                            .findFieldByName(kind.name())
+                            .getMessageType()))
+            .toList();
+
+    record MetaRows(KeyRange range, Message prototype) {}
+
+    private Deadlines() {}
+
+    /** Whether the leader has to propose a step. */
+    public static boolean needStep(StoreView view) {
+        StateRow state = StateRows.read(view);
+        return !state.getDeadlinesFromKey().isEmpty() && !state.hasRestore();
+    }
+
+    /** Stages the rows for a log time that has just been moved back by {@code aheadMs}. */
+    static void moveRows(CommandContext context, long aheadMs) {
+        RestoreRow restore = context.restoration().running();
+        if (restore != null) {
+            context.restoration().running(StoredTimes.moved(restore, context.timeMs(), aheadMs));
+        }
+        for (MetaRows rows : META_ROWS) {
+            TreeMap<byte[], Message> moved = new TreeMap<>(Arrays::compareUnsigned);
+            try (Cursor cursor = context.view()
+                    .scan(Tables.META, rows.range().from(), rows.range().to())) {
+                while (cursor.next()) {
+                    Message row = Bytes.parse(rows.prototype().getParserForType(), cursor.value());
+                    moved.put(cursor.key(), StoredTimes.moved(row, context.timeMs(), aheadMs));
+                }
+            }
+            moved.forEach(context::putMeta);
+        }
+    }
+
+    /** Stages the next records, or after the last of them the next stored outcomes. */
+    public static void nextStep(CommandContext context) {
+        byte[] from = LogTime.deadlinesFromKey(context).toByteArray();
+        if (from.length == 0) {
+            return;
+        }
+        // The deadline of a failover must move while writes are stopped for it.
+        context.region().exempt();
+        int rowsLeft = ROWS_PER_STEP;
+        for (RecordKind<?> kind : KINDS) {
+            for (byte[] key : keys(context.view(), kind, from, rowsLeft + 1)) {
+                if (rowsLeft-- == 0 || context.changedBytes() >= Budget.STEPS_BYTES_MAX) {
+                    LogTime.deadlinesFromKey(context, ByteString.copyFrom(key));
+                    return;
+                }
+                move(context, kind, key);
+            }
+        }
+        byte[] end = KeyRange.all(Tables.RECORDS).to();
+        LogTime.deadlinesFromKey(
+                context, Dedupe.shorten(context, ROWS_PER_STEP) ? ByteString.copyFrom(end) : ByteString.EMPTY);
+    }
+
+    private static List<byte[]> keys(StoreView view, RecordKind<?> kind, byte[] from, int atMost) {
+        KeyRange all = KeyRange.tag(Tables.RECORDS, kind.tag());
+        byte[] first = Arrays.compareUnsigned(from, all.from()) > 0 ? from : all.from();
+        List<byte[]> keys = new ArrayList<>();
+        if (Arrays.compareUnsigned(first, all.to()) < 0) {
+            try (Cursor cursor = view.scan(Tables.RECORDS, first, all.to())) {
+                while (keys.size() < atMost && cursor.next()) {
+                    keys.add(cursor.key());
+                }
+            }
+        }
+        return keys;
+    }
+
+    private static <T extends Message> void move(CommandContext context, RecordKind<T> kind, byte[] key) {
+        byte[] row = context.view().get(Tables.RECORDS, key);
+        if (row == null) {
+            return;
+        }
+        T record = Bytes.parse(kind.parser(), row);
+        RecordRef<T> ref = kind.refOf(record);
+        if (isCopy(context, ref, record)) {
+            return;
+        }
+        long updatedAtMs = Times.unixMs(kind.meta(record).getUpdatedAt());
+        boolean isFromTheFuture = updatedAtMs > context.timeMs();
+        T moved = StoredTimes.moved(record, context.timeMs(), isFromTheFuture ? LogTime.aheadMs(context, updatedAtMs) : 0);
+        if (!moved.equals(record) || (isFromTheFuture && record instanceof Peer peer && PeerIndexes.hasDeparted(peer))) {
+            context.asRegistry(() -> context.change(ref, record, moved));
+        }
+    }
+
+    /** Whether another region has set the record's times, by its own clock. */
+    private static boolean isCopy(CommandContext context, RecordRef<?> ref, Message record) {
+        return (context.region().covers(ref) && context.region().row().getRole() != RegionRole.REGION_ROLE_PRIMARY)
+                || (record instanceof AccessToken token
+                        && !token.getIssuedByQuorum().isEmpty());
+    }
+}

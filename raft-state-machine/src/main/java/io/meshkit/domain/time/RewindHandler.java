@@ -1,0 +1,52 @@
+package io.meshkit.domain.time;
+
+import com.google.protobuf.Message;
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.CommandHandler;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.LogTime;
+import io.meshkit.domain.kernel.Reply;
+import io.meshkit.domain.kernel.Restoration;
+import io.meshkit.domain.validation.Check;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.RewindLogTimeRequest;
+import io.meshkit.v1.UpkeepResponse;
+
+/** Moves log time back, and from feature level 4 on the stored deadlines with it. */
+public final class RewindHandler implements CommandHandler<RewindLogTimeRequest> {
+    @Override
+    public RewindLogTimeRequest requestPrototype() {
+        return RewindLogTimeRequest.getDefaultInstance();
+    }
+
+    @Override
+    public Message responsePrototype() {
+        return UpkeepResponse.getDefaultInstance();
+    }
+
+    /** A restore waits for log time to pass, which it does not while it is ahead of the clock. */
+    @Override
+    public boolean worksDuringRestore() {
+        return true;
+    }
+
+    @Override
+    public void check(RewindLogTimeRequest request, Check check) {
+        check.that(request.getTimeMs() > 0, "timeMs", "the time is " + request.getTimeMs(), "a time after 1970");
+    }
+
+    @Override
+    public Reply decide(CommandContext context, RewindLogTimeRequest request) {
+        boolean movesDeadlines = context.featureLevel() >= FeatureLevel.DEADLINES;
+        ErrorDetail restoring = Restoration.refusal(context.restoration().running());
+        if (restoring != null && !movesDeadlines) {
+            return new Reply.Rejected(restoring);
+        }
+        long aheadMs = context.timeMs() - request.getTimeMs();
+        LogTime.rewind(context, request.getTimeMs());
+        if (movesDeadlines && aheadMs > 0) {
+            Deadlines.moveRows(context, aheadMs);
+        }
+        return new Reply.Accepted(UpkeepResponse.newBuilder(), "", context.nextRevision() - 1);
+    }
+}

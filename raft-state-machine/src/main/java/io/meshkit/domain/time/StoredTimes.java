@@ -1,0 +1,160 @@
+package io.meshkit.domain.time;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.Timestamp;
+import io.meshkit.domain.validation.Times;
+import java.util.List;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Declares, for every time in a record or row, what happens to it when log time is moved back. A test fails for a
+ * stored time that is missing here. A declaration for a field that holds a message covers all times inside it.
+ *
+ * <p>The declarations are part of feature level 4. Members compute the state from them, so after its release a new one
+ * must be for a field of a later level.
+ */
+final class StoredTimes {
+    enum Kind {
+        /** Log time plus a duration. If it was set while the clock was ahead, it keeps the time that it had left. */
+        DEADLINE,
+        /** A log time from which a timeout is counted. If it is in the future, it becomes the present. */
+        START,
+        /** {@code LogTime} or {@code Dedupe} moves it, because the state row or a key holds it. */
+        KERNEL,
+        /** It stays as it is. */
+        FIXED
+    }
+
+    private static final TreeMap<String, Kind> KINDS = new TreeMap<>();
+
+    static {
+        declare(
+                Kind.DEADLINE,
+                "AccessToken.expires_at",
+                "Approval.expires_at",
+                "Experiment.ends_at",
+                "Failover.abort_at",
+                "JoinToken.expires_at",
+                "LeasePauseRow.until_ms",
+                "RestoreRow.settled_at_ms");
+        declare(
+                Kind.START,
+                "Experiment.started_at",
+                "PeerLease.granted_at",
+                "RebalanceMove.started_at",
+                "RebalancePlan.created_at",
+                "RebalancePlan.started_at",
+                "RebalancePlan.ended_at",
+                "RestoreRow.began_at_ms",
+                "TokenUseRow.last_used_at_ms");
+        declare(
+                Kind.KERNEL,
+                "DedupeRow.expires_at_ms",
+                "OutcomeAccountRow.charges",
+                "StateRow.raised_at_ms",
+                "StateRow.rewinds",
+                "StateRow.time_ms");
+        // These are signed into certificates, or are compared with dates that are.
+        declare(
+                Kind.FIXED,
+                "Revocation.expires_at",
+                "Revocation.revoked_at",
+                "TimeRow.unix_ms",
+                "WorkloadCertificate.expires_at",
+                "WorkloadCertificate.issued_at",
+                "WorkloadCertificate.joined_at");
+        // The caller chose the date, or other regions rely on it.
+        declare(Kind.FIXED, "Binding.expires_at", "SharedCredentials.RevokedToken.expires_at_ms");
+        // These are durations.
+        declare(Kind.FIXED, "LeaseRow.remaining_ms", "LeaseRow.ttl_ms");
+        // These only report when something happened. The leader measures leases by its monotonic clock.
+        declare(
+                Kind.FIXED,
+                "AccessToken.last_used_at",
+                "ApprovalVote.at",
+                "AuditEntry.changes",
+                "AuditEntry.time",
+                "DeniedAttempt.first_at",
+                "DeniedAttempt.last_at",
+                "Failover.ended_at",
+                "Failover.started_at",
+                "JoinToken.revoked_at",
+                "Leadership.expires_at",
+                "Leadership.issued_at",
+                "LeadershipCandidate.queued_at",
+                "Peer.health",
+                "Peer.lease",
+                "RecordMeta.updated_at",
+                "Shard.holder",
+                "ShardHistory.changed_at",
+                "WorkloadCertificate.revoked_at");
+    }
+
+    private StoredTimes() {}
+
+    private static void declare(Kind kind, String... fields) {
+        for (String field : fields) {
+            KINDS.put("meshkit.v1." + field, kind);
+        }
+    }
+
+    /** The full names of the declared fields. */
+    static List<String> declared() {
+        return List.copyOf(KINDS.keySet());
+    }
+
+    static @Nullable Kind of(FieldDescriptor field) {
+        return KINDS.get(field.getFullName());
+    }
+
+    /** Whether {@link #moved} can change such a message. */
+    static boolean moves(Descriptor message) {
+        return message.getFields().stream()
+                .anyMatch(field -> of(field) == Kind.DEADLINE
+                        || of(field) == Kind.START
+                        || (mayHoldTimes(field) && moves(field.getMessageType())));
+    }
+
+    /** Whether the field holds messages whose own fields have to be declared. */
+    static boolean mayHoldTimes(FieldDescriptor field) {
+        return of(field) == null
+                && field.getJavaType() == FieldDescriptor.JavaType.MESSAGE
+                && !field.getMessageType().getFullName().startsWith("google.");
+    }
+
+    /**
+     * The message with its times corrected.
+     *
+     * @param aheadMs how far the clock was ahead when the message was written
+     */
+    @SuppressWarnings("unchecked") // A message's builder builds the same type.
+    static <M extends Message> M moved(M message, long nowMs, long aheadMs) {
+        Message.Builder moved = message.toBuilder();
+        message.getAllFields().forEach((field, value) -> {
+            moved.setField(
+                    field,
+                    value instanceof List<?> values
+                            ? values.stream()
+                                    .map(each -> moved(field, each, nowMs, aheadMs))
+                                    .toList()
+                            : moved(field, value, nowMs, aheadMs));
+        });
+        return (M) moved.build();
+    }
+
+    private static Object moved(FieldDescriptor field, Object value, long nowMs, long aheadMs) {
+        Kind kind = of(field);
+        if (kind != Kind.DEADLINE && kind != Kind.START) {
+            return mayHoldTimes(field) ? moved((Message) value, nowMs, aheadMs) : value;
+        }
+        long timeMs = value instanceof Timestamp time ? Times.unixMs(time) : (Long) value;
+        long movedMs = kind == Kind.DEADLINE ? Math.max(0, timeMs - aheadMs) : Math.min(timeMs, nowMs);
+        if (movedMs == timeMs) {
+            return value;
+        }
+        return value instanceof Timestamp ? Times.timestamp(movedMs) : Long.valueOf(movedMs);
+    }
+}
