@@ -65,7 +65,8 @@ final class StoredTimes {
                 "TimeRow.unix_ms",
                 "WorkloadCertificate.expires_at",
                 "WorkloadCertificate.issued_at",
-                "WorkloadCertificate.joined_at");
+                "WorkloadCertificate.joined_at",
+                "WorkloadCertificate.original_expires_at");
         // The caller chose the date, or other regions rely on it.
         declare(Kind.FIXED, "Binding.expires_at", "SharedCredentials.RevokedToken.expires_at_ms");
         // These are durations.
