@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 
 /**
  * The replica's store, which a snapshot install replaces as a whole.
@@ -72,8 +73,9 @@ final class LiveStore implements AutoCloseable {
 
     /**
      * Writes a checkpoint between two entries. If it held only a part of one, version 0.3.0 would decide the commands
-     * of that part again.
+     * of that part again. Then verifies the store, whose table files the checkpoint shares.
      *
+     * @throws io.meshkit.storage.CorruptionException if the store is damaged; the checkpoint must not be used then
      * @throws StorageException also if a restart has interrupted an entry that is not complete yet
      */
     void checkpoint(Path directory) {
@@ -87,6 +89,32 @@ final class LiveStore implements AutoCloseable {
             });
         } finally {
             wholeEntries.unlock();
+        }
+        verify(bytes -> {});
+    }
+
+    /**
+     * As {@link OrderedStore#verify}. If the store is replaced meanwhile, it continues with the new one, so that the old
+     * one does not take up disk space for as long as a slow verification lasts.
+     */
+    void verify(LongConsumer bytesRead) {
+        while (true) {
+            Generation generation = acquire();
+            try {
+                generation.store.verify(bytes -> {
+                    bytesRead.accept(bytes);
+                    if (generation != current) {
+                        throw new StorageException("the store was replaced");
+                    }
+                });
+                return;
+            } catch (StorageException e) {
+                if (generation == current) {
+                    throw e;
+                }
+            } finally {
+                generation.release();
+            }
         }
     }
 

@@ -15,6 +15,7 @@ import io.meshkit.raft.StoreOpener;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.log.FailedEntries;
 import io.meshkit.raft.log.LogFiles;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.StoreView;
@@ -51,7 +52,12 @@ public final class OfflineReplica implements AutoCloseable {
         this.clusterId = clusterId;
         this.state = state;
         this.store = opener.open(directory, AppliedRow.withTable(state.tables()));
-        this.position = AppliedRow.read(store);
+        try {
+            this.position = AppliedRow.read(store);
+        } catch (RuntimeException e) {
+            store.close();
+            throw e;
+        }
     }
 
     /** @param scratch an empty directory for the store */
@@ -71,21 +77,38 @@ public final class OfflineReplica implements AutoCloseable {
             Path survivor, UUID clusterId, StateFunction state, StoreOpener opener, Path scratch)
             throws StartupException, IOException {
         ReplicaConfig original = config(DataDirectory.memberOf(survivor, clusterId), clusterId, survivor);
-        Path store = copy(new StoreDirectories(original.storeDirectory()).live(), scratch.resolve("store"));
-        Path log = copy(RatisSettings.directory(original), scratch.resolve("log"));
-        OfflineReplica replica = new OfflineReplica(clusterId, state, opener, store);
+        Path storeSource = new StoreDirectories(original.storeDirectory()).requireLive();
+        Path logSource = RatisSettings.directory(original);
+        Path store = copy(storeSource, scratch.resolve("store"));
+        Path log = copy(logSource, scratch.resolve("log"));
+        OfflineReplica replica = null;
         try {
-            Optional<String> tooNew = state.tooNew(replica.store);
-            if (tooNew.isPresent()) {
-                throw new StartupException(tooNew.get(), "recover with that version");
-            }
-            Set<String> skipped = FailedEntries.skipped(survivor);
-            LogFiles.replay(log, store, replica.position, logged -> replica.replay(logged, skipped));
+            replica = new OfflineReplica(clusterId, state, opener, store);
+            replica.store.verify(bytes -> {});
+            replica.replay(log, store, FailedEntries.skipped(survivor));
             return replica;
         } catch (StartupException | IOException | RuntimeException e) {
-            replica.close();
-            throw e;
+            if (replica != null) {
+                replica.close();
+            }
+            Optional<CorruptionException> damage = CorruptionException.in(e);
+            if (damage.isEmpty()) {
+                throw e;
+            }
+            // The operator knows the survivor's files, not their copies.
+            String message = String.valueOf(damage.get().getMessage())
+                    .replace(store.toString(), storeSource.toString())
+                    .replace(log.toString(), logSource.toString());
+            throw new StartupException(message, StartupException.LOST_DATA_HINT, e);
         }
+    }
+
+    private void replay(Path log, Path storeDirectory, Set<String> skipped) throws StartupException, IOException {
+        Optional<String> tooNew = state.tooNew(store);
+        if (tooNew.isPresent()) {
+            throw new StartupException(tooNew.get(), "recover with that version");
+        }
+        LogFiles.replay(log, storeDirectory, position, logged -> replay(logged, skipped));
     }
 
     private static Path copy(Path from, Path to) throws IOException {
@@ -150,6 +173,8 @@ public final class OfflineReplica implements AutoCloseable {
         AppliedRow.put(batch, position);
         ConfigurationRow.remove(batch);
         store.write(batch);
+        store.flush();
+        store.verify(bytes -> {});
         for (Map.Entry<NodeId, Path> member : directories.entrySet()) {
             ReplicaConfig config = config(member.getKey(), clusterId, Files.createDirectories(member.getValue()));
             DataDirectory.formatRecovered(config, position.term());

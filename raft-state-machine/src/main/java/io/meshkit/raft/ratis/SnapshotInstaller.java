@@ -2,8 +2,11 @@ package io.meshkit.raft.ratis;
 
 import io.meshkit.domain.LogPosition;
 import io.meshkit.raft.AppliedRow;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
+import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StoreOpener;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
@@ -11,6 +14,7 @@ import io.meshkit.storage.Table;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,53 +50,81 @@ final class SnapshotInstaller {
     record Fetched(Path directory, Path former, LogPosition position) {}
 
     /**
-     * Fetches the member's checkpoint and makes it the store that the next start opens.
+     * Fetches a checkpoint, verifies it, and makes it the store that the next start opens.
      *
+     * @param sources    the members to ask, in this order, until one has sent a usable checkpoint
      * @param applied    this member's position; the fetched state must be beyond it
      * @param indexFirst first entry that the leader's log still has; the fetched state must reach up to it
-     * @throws IOException if the checkpoint could not be fetched or is too old; nothing has changed then
+     * @throws IOException if none of them has; nothing has changed then
      */
-    Fetched fetch(NodeId from, LogPosition applied, long indexFirst) throws IOException {
+    Fetched fetch(List<NodeId> sources, LogPosition applied, long indexFirst) throws IOException {
         fetching = true;
         try {
-            return adopted(from, applied, indexFirst);
+            for (NodeId from : sources) {
+                Path download = directories.newFetch();
+                LogPosition position;
+                try {
+                    position = download(from, download, applied, indexFirst);
+                } catch (IOException e) {
+                    LOG.warn("{} has sent no usable checkpoint: {}", from, e.toString());
+                    DurableFiles.deleteTree(download);
+                    continue;
+                }
+                Path former = directories.live();
+                return new Fetched(directories.adopt(download), former, position);
+            }
+            throw new IOException("none of " + sources + " has sent a usable checkpoint");
         } finally {
             fetching = false;
         }
+    }
+
+    Fetched fetch(NodeId from, LogPosition applied, long indexFirst) throws IOException {
+        return fetch(List.of(from), applied, indexFirst);
+    }
+
+    /** The leader, and then the other members. A member that is joining knows them only from its configuration. */
+    static List<NodeId> sources(NodeId leader, Membership membership, ReplicaConfig config) {
+        List<Member> members = membership.members().isEmpty() ? config.members() : membership.members();
+        return Stream.concat(Stream.of(leader), members.stream().map(Member::id))
+                .filter(member -> !member.equals(config.self()))
+                .distinct()
+                .toList();
     }
 
     boolean isFetching() {
         return fetching;
     }
 
-    private Fetched adopted(NodeId from, LogPosition applied, long indexFirst) throws IOException {
-        Path download = directories.newFetch();
+    private LogPosition download(NodeId from, Path download, LogPosition applied, long indexFirst) throws IOException {
         LOG.info(
                 "fetching a checkpoint from {}: applied {} here, the leader's log begins at {}",
                 from,
                 applied,
                 indexFirst);
         peers.fetchCheckpoint(from, download);
-        LogPosition position = positionOf(download);
+        LogPosition position = verify(download);
         if (position.index() < indexFirst - 1 || position.index() <= applied.index()) {
             throw new IOException("the checkpoint of " + from + " is at " + position + ", but one from "
                     + Math.max(indexFirst - 1, applied.index() + 1) + " on is needed");
         }
         // Opening the store has written new files.
         DurableFiles.syncTree(download);
-        Path former = directories.live();
-        return new Fetched(directories.adopt(download), former, position);
+        return position;
     }
 
     OrderedStore open(Path directory) {
         return opener.open(directory, tables);
     }
 
-    private LogPosition positionOf(Path directory) throws IOException {
+    /** The hashes of the transfer prove only that the files are as the sender read them. */
+    private LogPosition verify(Path directory) throws IOException {
         try (OrderedStore store = opener.open(directory, tables)) {
+            store.verify(bytes -> {});
             return AppliedRow.read(store);
         } catch (RuntimeException e) {
-            throw new IOException("the fetched checkpoint cannot be opened", e);
+            // Without the cause: a CorruptionException would count as damage to this member's own data.
+            throw new IOException("the fetched checkpoint cannot be used: " + e.getMessage());
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.StartupException;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -47,8 +49,7 @@ final class StoreDirectories {
             String missing = named
                     ? "the one that " + LIVE + " names: " + live.getFileName()
                     : "a file " + LIVE + " that names the live one";
-            throw new StartupException(
-                    directory + " holds stores, but not " + missing, StartupException.LOST_DATA_HINT);
+            throw StartupException.corrupted(pointer, directory + " holds stores, but not " + missing);
         }
         if (!named) {
             DurableFiles.replace(pointer, name(1));
@@ -67,13 +68,35 @@ final class StoreDirectories {
                         && NAME.matcher(entry.getFileName().toString()).matches());
     }
 
-    /** The directory that {@code LIVE} names. */
+    /**
+     * The directory that {@code LIVE} names.
+     *
+     * @throws CorruptionException if that file is missing or holds no such name
+     */
     Path live() throws IOException {
-        String name = Files.readString(directory.resolve(LIVE)).strip();
+        Path pointer = directory.resolve(LIVE);
+        if (Files.notExists(pointer)) {
+            throw new CorruptionException(pointer, "the file is missing");
+        }
+        String name = Files.readString(pointer, StandardCharsets.ISO_8859_1).strip();
         if (!NAME.matcher(name).matches()) {
-            throw new IOException(directory.resolve(LIVE) + " names no store: '" + name + "'");
+            throw new CorruptionException(pointer, "it names no store");
         }
         return directory.resolve(name);
+    }
+
+    /**
+     * As {@link #live}, for a store that must exist. Any thread may call this.
+     *
+     * @throws CorruptionException also if the directory does not exist
+     */
+    Path requireLive() throws IOException {
+        Path live = live();
+        // Another store may have been adopted meanwhile.
+        if (Files.notExists(live) && live.equals(live())) {
+            throw new CorruptionException(directory.resolve(LIVE), "it names " + live + ", which does not exist");
+        }
+        return live;
     }
 
     /** An empty directory to download into. */

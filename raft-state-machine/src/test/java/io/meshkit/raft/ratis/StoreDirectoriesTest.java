@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.raft.StartupException;
+import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,7 +73,18 @@ class StoreDirectoriesTest {
     @Test
     void damagedPointer_isRefused() throws Exception {
         Files.writeString(root.resolve("db/LIVE"), "../elsewhere");
-        assertThatThrownBy(this::restarted).isInstanceOf(IOException.class).hasMessageContaining("LIVE");
+        assertThatThrownBy(this::restarted).isInstanceOf(CorruptionException.class).hasMessageContaining("LIVE");
+    }
+
+    @Test
+    void pointerDamagedWhileRunning_isCorruption() throws Exception {
+        assertThat(directories.requireLive()).isEqualTo(first);
+        for (byte[] content : List.of(new byte[] {(byte) 0x98}, "g-0000000003".getBytes(StandardCharsets.UTF_8))) {
+            Files.write(root.resolve("db/LIVE"), content);
+            assertThatThrownBy(directories::requireLive).isInstanceOf(CorruptionException.class);
+        }
+        Files.delete(root.resolve("db/LIVE"));
+        assertThatThrownBy(directories::requireLive).isInstanceOf(CorruptionException.class);
     }
 
     @Test
