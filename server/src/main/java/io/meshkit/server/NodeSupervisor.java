@@ -17,13 +17,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import io.meshkit.raft.log.LogVerifier;
+import io.meshkit.storage.CorruptionException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The node of this process. It may close and start again without the process ending: the data on disk is intact, so a
  * restart repairs what went wrong in memory. This happens only a few times an hour; after that an operator must
- * intervene.
+ * intervene. If the data turns out to be corrupted, the node starts again without it.
  *
  * <p>Thread: any number.
  */
@@ -49,7 +53,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
     private final LivenessReporter livenessReporter;
     private final Deque<Long> restarts = new ArrayDeque<>();
     private CompletableFuture<RegistryNode> node = new CompletableFuture<>();
-    private boolean isRestarting;
+    /** The thread that is replacing the node, if any. */
+    private @Nullable Thread restarter;
+
     private boolean closed;
 
     private NodeSupervisor(
@@ -78,28 +84,133 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
             ServerHook hook,
             FatalHandler halt)
             throws ConfigException, StartupException {
-        NodeSupervisor lives = new NodeSupervisor(live, reloader, version, clock, hook, halt);
-        lives.begin(start);
-        return lives;
+        NodeSupervisor supervisor = new NodeSupervisor(live, reloader, version, clock, hook, halt);
+        supervisor.begin(start, Optional.empty());
+        return supervisor;
     }
 
-    /** Not under the lock: a returning member waits for the others. */
-    private void begin(StartSequence start) throws ConfigException, StartupException {
-        RegistryNode started = RegistryNode.start(live, reloader, version, clock, start, new Fatal());
+    /**
+     * Starts a node. Not under the lock: a returning member waits for the others.
+     *
+     * @param damage if present, the node does not use its data
+     */
+    private void begin(StartSequence start, Optional<CorruptionException> damage)
+            throws ConfigException, StartupException {
+        Fatal fatal = new Fatal();
+        RegistryNode started;
+        try {
+            started = RegistryNode.start(live, reloader, version, clock, start, fatal, damage);
+        } catch (StartupException | RuntimeException e) {
+            Optional<CorruptionException> found = CorruptionException.in(e).or(fatal::damage);
+            if (found.isEmpty() || damage.isPresent()) {
+                throw e;
+            }
+            fatal.corrupted(found.get());
+            begin(new StartSequence(System::nanoTime, hook), found);
+            return;
+        }
         synchronized (this) {
             if (!closed) {
                 node.complete(started);
                 livenessReporter.started(start);
+                if (Thread.currentThread().equals(restarter)) {
+                    restarter = null;
+                }
+                fatal.started(started);
                 return;
             }
         }
         started.close();
     }
 
+    /** Runs the task on a thread of its own, unless the node is being replaced or closed already. */
+    private synchronized void replace(Runnable task) {
+        if (restarter == null && !closed) {
+            restarter = Thread.ofPlatform().name("restart").daemon(false).start(task);
+        }
+    }
+
+    /** Receives the failures of one node, from its start until it is closed. */
     private final class Fatal implements FatalHandler {
+        /** Completes when the quarantine of a corrupted node is over. */
+        private final CompletableFuture<Void> leaving = new CompletableFuture<>();
+
+        // Guarded by the supervisor.
+        private @Nullable RegistryNode running;
+        private @Nullable CorruptionException damage;
+        private boolean isQuarantined;
+
+        Optional<CorruptionException> damage() {
+            synchronized (NodeSupervisor.this) {
+                return Optional.ofNullable(damage);
+            }
+        }
+
+        void started(RegistryNode started) {
+            running = started;
+            repairIfDamaged();
+        }
+
+        @Override
+        public void corrupted(CorruptionException found) {
+            synchronized (NodeSupervisor.this) {
+                if (damage != null) {
+                    return;
+                }
+                if (!LogVerifier.isSegment(found.file()) || running == null) {
+                    damage = found;
+                    LOG.error("CORRUPTION: {}. This node stops serving", found.getMessage());
+                    repairIfDamaged();
+                    return;
+                }
+            }
+            // The start removes a damaged segment that the store covers, and finds any other again.
+            restart("CORRUPTION: " + found.getMessage());
+        }
+
+        private void repairIfDamaged() {
+            RegistryNode damaged = running;
+            CorruptionException found = damage;
+            // A node that is being replaced already finds the damage again after its start.
+            if (damaged != null && found != null && restarter == null && !closed && isCurrent(damaged)) {
+                isQuarantined = true;
+                replace(() -> repair(damaged, found));
+            }
+        }
+
+        private void repair(RegistryNode damaged, CorruptionException found) {
+            try {
+                if (!leaving.isDone()) {
+                    damaged.quarantine(found);
+                }
+            } catch (InterruptedException e) {
+                // The supervisor is closing the node.
+                return;
+            } catch (RuntimeException e) {
+                LOG.warn("this node cannot keep voting until the others can do without it", e);
+            } finally {
+                leaving.complete(null);
+            }
+            again(Optional.of(found));
+        }
+
         @Override
         public void fatal(String message, Throwable cause) {
-            halt.fatal(message, cause);
+            Optional<CorruptionException> found = CorruptionException.in(cause);
+            if (found.isPresent()) {
+                corrupted(found.get());
+                synchronized (NodeSupervisor.this) {
+                    if (!isQuarantined) {
+                        leaving.complete(null);
+                    }
+                }
+                // The apply thread cannot continue. Ratis would stop if it failed, but still votes while it waits.
+                leaving.join();
+            } else if (leaving.isDone()) {
+                LOG.warn("while the corrupted node is being closed, {}: {}", message, cause.toString());
+            } else {
+                halt.fatal(message, cause);
+            }
         }
 
         @Override
@@ -110,36 +221,28 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
         /** Leaves the restarts of this hour to real trouble. */
         @Override
         public void restartOnPurpose() {
-            synchronized (NodeSupervisor.this) {
-                if (!isRestarting && !closed) {
-                    isRestarting = true;
-                    Thread.ofPlatform().name("restart").daemon(false).start(NodeSupervisor.this::again);
-                }
-            }
+            replace(() -> again(Optional.empty()));
         }
 
         @Override
         public void restart(String why) {
-            boolean begins;
             synchronized (NodeSupervisor.this) {
-                if (isRestarting || closed) {
+                if (restarter != null || closed) {
                     return;
                 }
-                begins = mayRestart(System.nanoTime());
-                isRestarting = begins;
+                if (mayRestart(System.nanoTime())) {
+                    LOG.warn("this node is restarting itself: {}", why);
+                    restartOnPurpose();
+                    return;
+                }
             }
-            if (begins) {
-                LOG.warn("this node is restarting itself: {}", why);
-                Thread.ofPlatform().name("restart").start(NodeSupervisor.this::again);
-            } else {
-                LOG.error(
-                        "this node has stopped trying to repair itself: {}. Restarting it {} times within an hour has"
-                                + " not helped. Stop it, empty its data directory {} and start it: it then rejoins the"
-                                + " quorum and copies the data from the other members",
-                        why,
-                        RESTARTS_MAX,
-                        live.get().dataDirectory());
-            }
+            LOG.error(
+                    "this node has stopped trying to repair itself: {}. Restarting it {} times within an hour has not"
+                            + " helped. Stop it, empty its data directory {} and start it: it then rejoins the quorum"
+                            + " and copies the data from the other members",
+                    why,
+                    RESTARTS_MAX,
+                    live.get().dataDirectory());
         }
     }
 
@@ -151,7 +254,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
         return restarts.size() < RESTARTS_MAX && restarts.add(nowNanos);
     }
 
-    private void again() {
+    private void again(Optional<CorruptionException> damage) {
         try {
             // It may still be starting.
             RegistryNode former = node.get(CLOSE_SECONDS, TimeUnit.SECONDS);
@@ -163,16 +266,22 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
             }
             CompletableFuture.runAsync(former::close, Thread::startVirtualThread)
                     .get(CLOSE_SECONDS, TimeUnit.SECONDS);
-            begin(new StartSequence(System::nanoTime, hook));
+            begin(new StartSequence(System::nanoTime, hook), damage);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ConfigException | StartupException | ExecutionException | TimeoutException | RuntimeException e) {
-            halt.fatal("the node cannot start again in this process", e);
-        } finally {
-            synchronized (this) {
-                isRestarting = false;
+            if (!isClosed()) {
+                halt.fatal("the node cannot start again in this process", e);
             }
         }
+    }
+
+    private synchronized boolean isClosed() {
+        return closed;
+    }
+
+    private synchronized boolean isCurrent(RegistryNode candidate) {
+        return node.isDone() && candidate.equals(node.join());
     }
 
     private synchronized CompletableFuture<RegistryNode> current() {
@@ -201,6 +310,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
         synchronized (this) {
             closed = true;
             last = node;
+            if (restarter != null) {
+                restarter.interrupt();
+            }
         }
         if (last.isDone()) {
             last.join().close();

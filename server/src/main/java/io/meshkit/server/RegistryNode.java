@@ -44,7 +44,15 @@ import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import io.meshkit.storage.CorruptionException;
+import io.meshkit.server.internode.GrpcRepairCalls;
+import io.meshkit.server.internode.RepairNodeService;
+import io.meshkit.server.repair.DamagedMember;
+import io.meshkit.server.repair.Quarantine;
+import io.meshkit.server.repair.RepairCalls;
+import io.meshkit.server.repair.ReportingStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +65,10 @@ final class RegistryNode implements AutoCloseable {
 
     private final Closing closing;
     private final NodeAnswers answers;
+    private final Quarantine quarantine;
 
-    private RegistryNode(Closing closing, NodeAnswers answers) {
+    private RegistryNode(Closing closing, NodeAnswers answers, Quarantine quarantine) {
+        this.quarantine = quarantine;
         this.closing = closing;
         this.answers = answers;
     }
@@ -67,6 +77,7 @@ final class RegistryNode implements AutoCloseable {
      * Starts everything. If a step fails, what was started is closed again.
      *
      * @param fatal called when the node must not continue
+     * @param damage what this process has found wrong with the data, which is then replaced
      * @throws ConfigException if the access file is wrong
      * @throws StartupException if the data directory, a port or a certificate cannot be used
      */
@@ -76,11 +87,12 @@ final class RegistryNode implements AutoCloseable {
             String version,
             NodeClock clock,
             StartSequence start,
-            FatalHandler fatal)
+            FatalHandler fatal,
+            Optional<CorruptionException> damage)
             throws ConfigException, StartupException {
         Closing closing = new Closing();
         try {
-            return assemble(live, reloader, version, CheckedClock.of(clock), start, fatal, closing);
+            return assemble(live, reloader, version, CheckedClock.of(clock), start, fatal, damage, closing);
         } catch (ConfigException | StartupException | RuntimeException e) {
             closing.close();
             throw e;
@@ -94,6 +106,7 @@ final class RegistryNode implements AutoCloseable {
             CheckedClock clock,
             StartSequence start,
             FatalHandler fatal,
+            Optional<CorruptionException> damage,
             Closing closing)
             throws ConfigException, StartupException {
         ServerConfig config = live.get();
@@ -111,8 +124,14 @@ final class RegistryNode implements AutoCloseable {
         });
         ReplicaConfig replicaConfig =
                 ReplicaConfigs.replica(config, members.tls().raft());
+        RepairCalls repairs = new GrpcRepairCalls(members.channels());
         start.run("data directory", () -> {
-            MemberReturn.checkData(replicaConfig, members.directory(), members.calls());
+            DamagedMember damaged = new DamagedMember(replicaConfig, members.directory()::others, repairs);
+            if (damage.isPresent()) {
+                damaged.record(damage.get());
+            }
+            MemberReturn.checkData(replicaConfig, members.directory(), members.calls(), damaged.reporter());
+            damaged.register(node.metrics());
             MemberWatch.checkStart(config, members.directory(), members.calls());
         });
         AppliedEntries entries = new AppliedEntries(
@@ -133,7 +152,8 @@ final class RegistryNode implements AutoCloseable {
                 members.others(),
                 disk,
                 () -> replica.trouble().or(memberWatch::trouble));
-        start.run("node port", () -> serveMembers(node, members, answers));
+        Quarantine quarantine = new Quarantine(replica, answers.diskProblems(), repairs);
+        start.run("node port", () -> serveMembers(node, members, answers, quarantine));
         start.run(
                 "client ports",
                 () -> ClientService.start(
@@ -141,7 +161,7 @@ final class RegistryNode implements AutoCloseable {
         closing.add("leadership", () -> handOver(answers));
         closing.add("readiness", answers.readiness()::drain);
         start.complete(node.metrics());
-        return new RegistryNode(closing, answers);
+        return new RegistryNode(closing, answers, quarantine);
     }
 
     /** Recovers the store, and takes part in Raft from now on. */
@@ -159,7 +179,7 @@ final class RegistryNode implements AutoCloseable {
                                 replicaConfig,
                                 new ReplicaParts(
                                         node.tracing().around(RegistryState.replicated()),
-                                        ReplicaConfigs.opener(node.config().storage()),
+                                        ReportingStore.around(ReplicaConfigs.opener(node.config().storage()), fatal),
                                         members.calls(),
                                         entries,
                                         fatal,
@@ -193,7 +213,7 @@ final class RegistryNode implements AutoCloseable {
         return memberWatch;
     }
 
-    private static void serveMembers(NodeContext node, MemberLinks members, NodeAnswers answers) throws IOException {
+    private static void serveMembers(NodeContext node, MemberLinks members, NodeAnswers answers, Quarantine quarantine) throws IOException {
         RenewalAnswers renewals = answers.bootstrapping().renewals(answers.proposals());
         node.closing()
                 .add(
@@ -212,6 +232,7 @@ final class RegistryNode implements AutoCloseable {
                                         new LeaseNodeService(answers.leases()),
                                         new AuthorityNodeService(answers.authorities()),
                                         new ClockNodeService(answers.clocks()),
+                                        new RepairNodeService(quarantine),
                                         new MemberNodeService(
                                                 answers.replica(), answers.members(), answers.upgrades(), renewals)),
                                 node.tracing(),
@@ -246,6 +267,12 @@ final class RegistryNode implements AutoCloseable {
                 && answers.replica().membership().voters().size() > 1) {
             answers.leadership().handOver(Deadline.inMs(NodeAnswers.HAND_OVER_MS));
         }
+    }
+
+    /** Stops serving and leading, and returns when the node can be closed without costing the majority. */
+    void quarantine(CorruptionException damage) throws InterruptedException {
+        answers.readiness().drain();
+        quarantine.awaitMajorityWithoutSelf(damage);
     }
 
     boolean isReady() {

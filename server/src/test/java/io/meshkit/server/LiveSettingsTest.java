@@ -22,6 +22,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -103,7 +104,8 @@ class LiveSettingsTest {
                 "test",
                 NodeClock.system(),
                 new StartSequence(System::nanoTime, new ServerHook() {}),
-                FatalHandler.HALT);
+                FatalHandler.HALT,
+                Optional.empty());
     }
 
     @AfterAll

@@ -52,9 +52,11 @@ public final class MemberReturn implements AutoCloseable {
      * Called before the replica starts. If the member's data are lost, waits until the others have taken it out, and
      * starts anew.
      *
+     * @param whileWaiting runs before each request to be taken out
      * @throws StartupException if it cannot come back; nothing was changed
      */
-    public static void checkData(ReplicaConfig config, MemberDirectory directory, MemberCalls calls)
+    public static void checkData(
+            ReplicaConfig config, MemberDirectory directory, MemberCalls calls, Runnable whileWaiting)
             throws StartupException {
         MemberReturn way = new MemberReturn(directory, calls, config);
         try {
@@ -70,7 +72,7 @@ public final class MemberReturn implements AutoCloseable {
                                 + " soon as a majority of them is serving",
                         config.self(),
                         loss.get());
-                long absentSince = way.takenOut();
+                long absentSince = way.takenOut(whileWaiting);
                 LostData.beginAnew(config, absentSince);
             }
         } catch (IOException e) {
@@ -103,10 +105,11 @@ public final class MemberReturn implements AutoCloseable {
                 .toList();
     }
 
-    private long takenOut() throws StartupException {
+    private long takenOut(Runnable whileWaiting) throws StartupException {
         long remindAt = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(REMIND_MS);
         boolean knewOfLostMajority = false;
         while (true) {
+            whileWaiting.run();
             try {
                 return step(0);
             } catch (RegistryException e) {

@@ -1,0 +1,22 @@
+package io.meshkit.server.internode;
+
+import io.grpc.stub.StreamObserver;
+import io.meshkit.internal.v1.RepairNodeServiceGrpc;
+import io.meshkit.internal.v1.ReportDamageRequest;
+import io.meshkit.internal.v1.ReportDamageResponse;
+import io.meshkit.server.repair.Quarantine;
+
+/** Receives the reports of members whose data is corrupted. Thread-safe. */
+public final class RepairNodeService extends RepairNodeServiceGrpc.RepairNodeServiceImplBase {
+
+    private final Quarantine quarantine;
+
+    public RepairNodeService(Quarantine quarantine) {
+        this.quarantine = quarantine;
+    }
+
+    @Override
+    public void reportDamage(ReportDamageRequest request, StreamObserver<ReportDamageResponse> observer) {
+        LeaseNodeService.answer(observer, () -> quarantine.reportedBy(NodeGate.CALLER.get(), request.getProblem()));
+    }
+}

@@ -1,0 +1,95 @@
+package io.meshkit.server.repair;
+
+import com.codahale.metrics.MetricRegistry;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.StartupException;
+import io.meshkit.raft.identity.DamagedCopies;
+import io.meshkit.storage.CorruptionException;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Prepares the start of a member whose data is corrupted, before it rejoins as one that has lost its data. */
+public final class DamagedMember {
+
+    /** A disk that needs more repairs than this within a day is not used again. */
+    static final int REPAIRS_PER_DAY_MAX = 5;
+
+    static final String REJOINS = "The member sets its data aside and copies that of the others, as soon as a majority"
+            + " of them serves. Check its disk";
+
+    private static final Logger LOG = LoggerFactory.getLogger(DamagedMember.class);
+    private static final long REPORT_MS = 1_000;
+
+    private final ReplicaConfig config;
+    private final DamagedCopies copies;
+    private final Supplier<Set<NodeId>> others;
+    private final RepairCalls calls;
+
+    public DamagedMember(ReplicaConfig config, Supplier<Set<NodeId>> others, RepairCalls calls) {
+        this.config = config;
+        this.copies = new DamagedCopies(config.directory());
+        this.others = others;
+        this.calls = calls;
+    }
+
+    /**
+     * Records damage that this process has found, so that no later start uses the data.
+     *
+     * @throws StartupException if this is the only member; then nothing is recorded
+     */
+    public void record(CorruptionException damage) throws StartupException, IOException {
+        if (others.get().isEmpty()) {
+            throw new StartupException(
+                    damage.getMessage() + ", and " + config.self() + " is the only member: no other node has its data",
+                    "check the disk, and recover from a backup: omnirelay quorum recover");
+        }
+        copies.mark(String.valueOf(damage.getMessage()));
+    }
+
+    /**
+     * Returns a task that notifies the others of the recorded damage, if there is any. If the disk has failed too often,
+     * this only notifies them, until the node is stopped.
+     */
+    public Runnable reporter() throws StartupException, IOException {
+        Optional<String> finding = copies.finding();
+        if (finding.isEmpty()) {
+            return () -> {};
+        }
+        DamageReport report = new DamageReport(config.self(), config.directory().toString(), finding.get(), calls);
+        if (copies.countWithin(Duration.ofDays(1)) >= REPAIRS_PER_DAY_MAX) {
+            stayDown(report);
+        }
+        LOG.warn("the corrupted data will be set aside in {}", copies.location());
+        return () -> report.send(others.get(), REJOINS);
+    }
+
+    private void stayDown(DamageReport report) throws StartupException {
+        String outlook = "The member has replaced its data " + REPAIRS_PER_DAY_MAX + " times within a day, and stays"
+                + " down. Stop it, replace its disk, and start it with an empty data directory";
+        LOG.error("CORRUPTION: {}. {}", report.finding(), outlook);
+        try {
+            while (true) {
+                report.send(others.get(), outlook);
+                Thread.sleep(REPORT_MS);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new StartupException(report.finding(), outlook, e);
+        }
+    }
+
+    /** Publishes when the member last set its data aside, because a repair can be over between two scrapes. */
+    public void register(MetricRegistry metrics) throws IOException {
+        List<Instant> times = copies.times();
+        long seconds = times.isEmpty() ? 0 : times.getLast().getEpochSecond();
+        metrics.gauge("meshkit_disk_last_repair_timestamp_seconds", () -> () -> seconds);
+    }
+}

@@ -1,0 +1,124 @@
+package io.meshkit.server.repair;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.ReportDamageResponse;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.Membership;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.Replica;
+import io.meshkit.server.disk.DiskProblems;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.storage.CorruptionException;
+import io.meshkit.v1.DiskProblem;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps a member with a corrupted store in Raft for as long as the others need its vote.
+ *
+ * <p>Its log and its votes are still valid. If it stopped at once, a second damaged or missing member would cost the
+ * majority, although a sound copy of the data exists. Thread-safe.
+ */
+public final class Quarantine {
+
+    private static final Logger LOG = LoggerFactory.getLogger(Quarantine.class);
+
+    private static final long ROUND_MS = 1_000;
+    private static final long TRANSFER_MS = 2_000;
+
+    private final Replica replica;
+    private final DiskProblems problems;
+    private final RepairCalls calls;
+    private volatile boolean isLeaving;
+
+    public Quarantine(Replica replica, DiskProblems problems, RepairCalls calls) {
+        this.replica = replica;
+        this.problems = problems;
+        this.calls = calls;
+    }
+
+    /** Lists another member's problem in the status, and says whether that member can rely on this one. */
+    public ReportDamageResponse reportedBy(NodeId member, DiskProblem problem) {
+        problems.report(problem.toBuilder()
+                .setNode(member.value())
+                .setKind(DiskProblem.Kind.CORRUPTION)
+                .build());
+        return ReportDamageResponse.newBuilder()
+                .setCorrupted(has(DiskProblem.Kind.CORRUPTION))
+                .setUnavailable(isLeaving || has(DiskProblem.Kind.STALLED))
+                .build();
+    }
+
+    private boolean has(DiskProblem.Kind kind) {
+        return problems.current().stream()
+                .anyMatch(problem -> problem.getKind() == kind
+                        && problem.getNode().equals(replica.self().value()));
+    }
+
+    /**
+     * Reports the damage and gives up the leadership, until the other members are a majority that has a sound copy.
+     * The only member of a quorum waits for ever.
+     */
+    public void awaitMajorityWithoutSelf(CorruptionException damage) throws InterruptedException {
+        DamageReport report =
+                new DamageReport(replica.self(), damage.file().toString(), String.valueOf(damage.getMessage()), calls);
+        String outlook = DamagedMember.REJOINS;
+        while (true) {
+            Membership members = replica.membership();
+            List<NodeId> others = members.voters().stream()
+                    .map(Member::id)
+                    .filter(id -> !id.equals(replica.self()))
+                    .toList();
+            problems.report(report.problem(outlook));
+            // Announced before the others are asked, so that two members never rely on each other and both stop.
+            isLeaving = true;
+            Map<NodeId, ReportDamageResponse> answers = report.send(others, outlook);
+            answers.values().removeIf(ReportDamageResponse::getUnavailable);
+            Optional<NodeId> sound = answers.keySet().stream()
+                    .filter(id -> !answers.get(id).getCorrupted())
+                    .findFirst();
+            boolean mayLeave = sound.isPresent()
+                    && !members.changing()
+                    && answers.size() > members.voters().size() / 2;
+            isLeaving = mayLeave;
+            if (replica.isLeader()) {
+                sound.ifPresent(this::transferTo);
+            }
+            if (mayLeave) {
+                return;
+            }
+            String next = outlook(others, sound);
+            if (!next.equals(outlook)) {
+                LOG.error("CORRUPTION: {}. {}", report.finding(), next);
+                outlook = next;
+            }
+            // Random, so that two corrupted members do not keep asking at the same moment.
+            Thread.sleep(ThreadLocalRandom.current().nextLong(ROUND_MS / 2, ROUND_MS * 3 / 2));
+        }
+    }
+
+    private static String outlook(List<NodeId> others, Optional<NodeId> sound) {
+        if (others.isEmpty()) {
+            return "The member refuses calls, and no other member has its data. Check its disk, and recover from a"
+                    + " backup with omnirelay quorum recover";
+        }
+        return "The member refuses calls, but still votes because the others need it for a majority. "
+                + (sound.isPresent()
+                        ? "Start any member that is down, and it replaces its data automatically"
+                        : "No member with sound data answers: start one, or recover from a backup with omnirelay"
+                                + " quorum recover");
+    }
+
+    private void transferTo(NodeId member) {
+        try {
+            Waits.await(replica.transferLeadership(member, TRANSFER_MS), Deadline.inMs(TRANSFER_MS));
+        } catch (RegistryException e) {
+            LOG.info("{} did not take over the leadership: {}", member, e.getMessage());
+        }
+    }
+}

@@ -1,0 +1,171 @@
+package io.meshkit.server.repair;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.StoreOpener;
+import io.meshkit.storage.CorruptionException;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.ForwardingStore;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.Table;
+import io.meshkit.storage.WriteBatch;
+import java.nio.file.Path;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Reports the corruption that any user of the store runs into, whatever that user does with the exception. */
+public final class ReportingStore extends ForwardingStore {
+
+    private final FatalHandler fatal;
+
+    private ReportingStore(OrderedStore store, FatalHandler fatal) {
+        super(store);
+        this.fatal = fatal;
+    }
+
+    /** Damage in a checkpoint that is still being fetched is not this member's, and is not reported. */
+    public static StoreOpener around(StoreOpener opener, FatalHandler fatal) {
+        return (directory, tables) -> directory.endsWith("fetch")
+                ? opener.open(directory, tables)
+                : new ReportingStore(opener.open(directory, tables), fatal);
+    }
+
+    private <T> T call(Supplier<T> operation) {
+        try {
+            return operation.get();
+        } catch (CorruptionException e) {
+            throw report(e);
+        }
+    }
+
+    private void run(Runnable operation) {
+        try {
+            operation.run();
+        } catch (CorruptionException e) {
+            throw report(e);
+        }
+    }
+
+    /** The cause of the returned exception is the error that a client gets. */
+    private CorruptionException report(CorruptionException damage) {
+        fatal.corrupted(damage);
+        return new CorruptionException(
+                damage.file(),
+                "a part of it cannot be read",
+                RegistryException.of(
+                        ErrorCode.CORRUPTION,
+                        "This node's data is corrupted, and it has stopped serving",
+                        "Use another node. See: omnirelay quorum status",
+                        damage));
+    }
+
+    @Override
+    public byte @Nullable [] get(Table table, byte[] key) {
+        try {
+            return super.get(table, key);
+        } catch (CorruptionException e) {
+            throw report(e);
+        }
+    }
+
+    @Override
+    public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+        return new ReportingCursor(call(() -> super.scan(table, from, to)));
+    }
+
+    @Override
+    public Cursor scanDescending(Table table, byte[] from, byte @Nullable [] to) {
+        return new ReportingCursor(call(() -> super.scanDescending(table, from, to)));
+    }
+
+    @Override
+    public StoreSnapshot snapshot() {
+        return new ReportingSnapshot(super.snapshot());
+    }
+
+    @Override
+    public void write(WriteBatch batch) {
+        run(() -> super.write(batch));
+    }
+
+    @Override
+    public void flush() {
+        run(super::flush);
+    }
+
+    @Override
+    public void checkpoint(Path directory) {
+        run(() -> super.checkpoint(directory));
+    }
+
+    private final class ReportingSnapshot implements StoreSnapshot {
+        private final StoreSnapshot snapshot;
+
+        ReportingSnapshot(StoreSnapshot snapshot) {
+            this.snapshot = snapshot;
+        }
+
+        @Override
+        public byte @Nullable [] get(Table table, byte[] key) {
+            try {
+                return snapshot.get(table, key);
+            } catch (CorruptionException e) {
+                throw report(e);
+            }
+        }
+
+        @Override
+        public Cursor scan(Table table, byte[] from, byte @Nullable [] to) {
+            return new ReportingCursor(call(() -> snapshot.scan(table, from, to)));
+        }
+
+        @Override
+        public Cursor scanDescending(Table table, byte[] from, byte @Nullable [] to) {
+            return new ReportingCursor(call(() -> snapshot.scanDescending(table, from, to)));
+        }
+
+        @Override
+        public Object contentId() {
+            return snapshot.contentId();
+        }
+
+        @Override
+        public void close() {
+            snapshot.close();
+        }
+    }
+
+    private final class ReportingCursor implements Cursor {
+        private final Cursor cursor;
+
+        ReportingCursor(Cursor cursor) {
+            this.cursor = cursor;
+        }
+
+        @Override
+        public boolean next() {
+            try {
+                return cursor.next();
+            } catch (CorruptionException e) {
+                throw report(e);
+            }
+        }
+
+        @Override
+        public byte[] key() {
+            return cursor.key();
+        }
+
+        @Override
+        public byte[] value() {
+            return cursor.value();
+        }
+
+        @Override
+        public void close() {
+            cursor.close();
+        }
+    }
+}
