@@ -1,7 +1,5 @@
 package io.meshkit.server.repair;
 
-import io.meshkit.api.ErrorCode;
-import io.meshkit.api.RegistryException;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.StoreOpener;
 import io.meshkit.storage.CorruptionException;
@@ -48,17 +46,9 @@ public final class ReportingStore extends ForwardingStore {
         }
     }
 
-    /** The cause of the returned exception is the error that a client gets. */
     private CorruptionException report(CorruptionException damage) {
         fatal.corrupted(damage);
-        return new CorruptionException(
-                damage.file(),
-                "a part of it cannot be read",
-                RegistryException.of(
-                        ErrorCode.CORRUPTION,
-                        "This node's data is corrupted, and it has stopped serving",
-                        "Use another node. See: omnirelay quorum status",
-                        damage));
+        return damage;
     }
 
     @Override

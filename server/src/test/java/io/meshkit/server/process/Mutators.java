@@ -1,6 +1,7 @@
 package io.meshkit.server.process;
 
 import io.grpc.StatusRuntimeException;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.MutationResult;
@@ -123,7 +124,8 @@ public final class Mutators {
             return true;
         } catch (StatusRuntimeException e) {
             RegistryException error = Errors.of(e);
-            if (!error.code().retryable()) {
+            // Another node has sound data, and the request id makes the retry safe.
+            if (!error.code().retryable() && error.code() != ErrorCode.CORRUPTION) {
                 unexpected = error;
                 return true;
             }

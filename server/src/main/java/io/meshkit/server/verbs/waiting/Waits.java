@@ -3,6 +3,7 @@ package io.meshkit.server.verbs.waiting;
 import io.grpc.Context;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.v1.CommandOutcome;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -60,7 +61,7 @@ public final class Waits {
         }
     }
 
-    /** The registry's error inside a future's failure; anything else is a bug. */
+    /** The registry's error inside a future's failure; anything else is corrupted data or a bug. */
     public static RegistryException asRegistryException(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException)
@@ -69,6 +70,13 @@ public final class Waits {
         }
         if (cause instanceof RegistryException known) {
             return known;
+        }
+        if (CorruptionException.in(cause).isPresent()) {
+            return RegistryException.of(
+                    ErrorCode.CORRUPTION,
+                    "This node's data is corrupted, and it has stopped serving",
+                    "Use another node. See: omnirelay quorum status",
+                    cause);
         }
         return RegistryException.of(ErrorCode.INTERNAL, "The request failed unexpectedly", "See the node's log", cause);
     }
