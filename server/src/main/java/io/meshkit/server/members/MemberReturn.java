@@ -16,9 +16,11 @@ import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.QuorumMember;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -60,7 +62,10 @@ public final class MemberReturn implements AutoCloseable {
             throws StartupException {
         MemberReturn way = new MemberReturn(directory, calls, config);
         try {
-            Optional<String> loss = LostData.why(config).or(() -> way.forgotten(config));
+            Optional<String> loss = LostData.why(config);
+            if (loss.isEmpty()) {
+                loss = way.forgotten(config);
+            }
             if (loss.isPresent()) {
                 if (directory.others().isEmpty()) {
                     throw new StartupException(
@@ -84,7 +89,7 @@ public final class MemberReturn implements AutoCloseable {
     }
 
     /** Whether other members know of earlier starts of this member although its directory is new. */
-    private Optional<String> forgotten(ReplicaConfig config) {
+    private Optional<String> forgotten(ReplicaConfig config) throws StartupException {
         if (!LostData.isNew(config)) {
             return Optional.empty();
         }
@@ -95,14 +100,27 @@ public final class MemberReturn implements AutoCloseable {
     }
 
     /** Tells the others that this member runs without data; they report that in their status. */
-    private List<GreetingReply> announceNoData() {
-        return directory.others().stream()
-                .map(node -> calls.greet(node, Incarnations.none(0), ASK_MS)
-                        .exceptionally(failure -> GreetingReply.NO_OBJECTION))
-                .toList()
-                .stream()
-                .map(CompletableFuture::join)
+    private List<GreetingReply> announceNoData() throws StartupException {
+        List<CompletableFuture<GreetingReply>> asked = directory.others().stream()
+                .map(node -> calls.greet(node, Incarnations.none(0), ASK_MS))
                 .toList();
+        List<GreetingReply> replies = new ArrayList<>();
+        for (CompletableFuture<GreetingReply> reply : asked) {
+            try {
+                replies.add(reply.join());
+            } catch (CompletionException e) {
+                requireAllowed(Waits.asRegistryException(e));
+            }
+        }
+        return replies;
+    }
+
+    /** A member that was removed, or that belongs to the quorum from before a recovery, would wait for ever. */
+    private static void requireAllowed(RegistryException refusal) throws StartupException {
+        if (refusal.code() == ErrorCode.FORBIDDEN) {
+            throw new StartupException(
+                    String.valueOf(refusal.getMessage()), refusal.detail().getHint());
+        }
     }
 
     private long takenOut(Runnable whileWaiting) throws StartupException {
@@ -113,10 +131,7 @@ public final class MemberReturn implements AutoCloseable {
             try {
                 return step(0);
             } catch (RegistryException e) {
-                if (e.code() == ErrorCode.FORBIDDEN) {
-                    throw new StartupException(
-                            String.valueOf(e.getMessage()), e.detail().getHint());
-                }
+                requireAllowed(e);
                 Optional<String> lostMajority = announceNoData().stream()
                         .flatMap(reply -> reply.lostMajority().stream())
                         .findFirst();
