@@ -1,5 +1,6 @@
 package io.meshkit.raft;
 
+import io.meshkit.raft.health.DiskReport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -25,6 +26,11 @@ public interface PeerRpc extends MemberTerms {
      */
     default CompletableFuture<GreetingReply> greet(NodeId member, Incarnations starts, long timeoutMs) {
         return CompletableFuture.completedFuture(GreetingReply.NO_OBJECTION);
+    }
+
+    /** Sends this member's report and returns the other's. Fails if the member does not answer within the timeout. */
+    default CompletableFuture<DiskReport> exchangeDiskReports(NodeId member, DiskReport own, long timeoutMs) {
+        return CompletableFuture.failedFuture(new UnsupportedOperationException(member + " cannot be asked"));
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.meshkit.raft;
 
+import io.meshkit.raft.health.DiskReport;
+import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.Command;
 import io.meshkit.v1.CommandOutcome;
@@ -9,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * One member of the quorum: proposes, confirms reads and shows the applied state.
@@ -63,6 +66,17 @@ public interface Replica extends AutoCloseable {
     default Optional<String> trouble() {
         return Optional.empty();
     }
+
+    /** The state of this member's disk, and what it has heard about the others. Never blocks. */
+    default DiskStatus disks() {
+        return DiskStatus.UNMEASURED;
+    }
+
+    /** Records what another member reports about its disk. */
+    default void diskReported(NodeId member, DiskReport report) {}
+
+    /** Sets the listener that gets {@link #disks} twice a second while a disk has a problem, and shortly afterwards. */
+    default void onDiskStatus(Consumer<DiskStatus> listener) {}
 
     /** The feature level that all members support, according to the state applied here; ≥ 1. */
     int featureLevel();

@@ -232,7 +232,8 @@ public final class LeaderWatch {
             if (self.stand(suspicion.leader)) {
                 elections.incrementAndGet();
             } else {
-                LOG.info("no election was started: the leader, the term or the log has changed meanwhile");
+                LOG.info("no election was started: the leader, the term or the log has changed, or this member's"
+                        + " disk or network has a problem");
             }
         } catch (IOException | RuntimeException e) {
             LOG.warn("failed to start an early election; waiting for the election timeout", e);

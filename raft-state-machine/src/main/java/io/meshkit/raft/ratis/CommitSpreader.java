@@ -77,6 +77,15 @@ final class CommitSpreader {
         return Optional.empty();
     }
 
+    /** Stops the appenders of this term. The followers then elect a leader, and Ratis steps down for lack of answers. */
+    void stopAppenders(long term) {
+        for (LeanAppender appender : appenders) {
+            if (appender.term() == term) {
+                var unused = appender.stopAsync();
+            }
+        }
+    }
+
     long linksInUse() {
         return appenders.stream().filter(appender -> appender.link().isInUse()).count();
     }

@@ -41,6 +41,10 @@ final class LeanAppender extends GrpcLogAppender {
         }
     }
 
+    long term() {
+        return term;
+    }
+
     FollowerLink link() {
         return link;
     }

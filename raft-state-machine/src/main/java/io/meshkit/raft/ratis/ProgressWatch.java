@@ -21,7 +21,7 @@ final class ProgressWatch {
     private static final long SILENT_MS = 5_000;
 
     private final Progress progress;
-    private final BooleanSupplier isFetching;
+    private final BooleanSupplier isExcused;
     private final Consumer<String> onStuck;
     private volatile long leaderCommitted = -1;
     private volatile boolean hasHeard;
@@ -31,10 +31,10 @@ final class ProgressWatch {
     private long sinceNanos;
     private boolean behind;
 
-    /** @param isFetching whether a checkpoint is being fetched */
-    ProgressWatch(Progress progress, BooleanSupplier isFetching, Consumer<String> onStuck) {
+    /** @param isExcused whether a checkpoint is being fetched or the disk has stalled; a restart would not help */
+    ProgressWatch(Progress progress, BooleanSupplier isExcused, Consumer<String> onStuck) {
         this.progress = progress;
-        this.isFetching = isFetching;
+        this.isExcused = isExcused;
         this.onStuck = onStuck;
     }
 
@@ -51,7 +51,7 @@ final class ProgressWatch {
             heardNanos = nowNanos;
         }
         boolean isSilent = nowNanos - heardNanos > TimeUnit.MILLISECONDS.toNanos(SILENT_MS);
-        if (applied != appliedIndex || applied >= leaderCommitted || isSilent || isFetching.getAsBoolean()) {
+        if (applied != appliedIndex || applied >= leaderCommitted || isSilent || isExcused.getAsBoolean()) {
             appliedIndex = applied;
             behind = false;
             isStuck = false;

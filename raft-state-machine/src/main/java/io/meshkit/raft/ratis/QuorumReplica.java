@@ -19,6 +19,8 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.raft.Sweeper;
 import io.meshkit.raft.election.LeaderWatch;
 import io.meshkit.raft.election.PortProbe;
+import io.meshkit.raft.health.DiskReport;
+import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.raft.reads.ReadBarrier;
 import io.meshkit.raft.writes.Proposer;
@@ -38,6 +40,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.apache.ratis.server.DivisionInfo;
@@ -73,7 +76,7 @@ public final class QuorumReplica implements RatisReplica {
         this.leadership = new RatisLeadership(division, core.spreader(), core.logThread());
         ChangedAddresses.warn(
                 config.members(), RatisPeers.membership(division.getRaftConf()).members());
-        this.admin = new RatisAdmin(core.server(), division, leadership);
+        this.admin = new RatisAdmin(core.server(), division, leadership, core.spreader());
         this.proposer = new Proposer(
                 new RatisEntryLog(division, core.proposed(), core.logThread(), this::hurry),
                 config.limits(),
@@ -118,6 +121,7 @@ public final class QuorumReplica implements RatisReplica {
                         this::sweepLeaderWatch,
                         now -> hasSpreadAll = core.spreader().spread(division),
                         now -> core.leaderSignal().observe(leadership.leader())));
+        core.disks().start(admin);
     }
 
     /** A follower that hears its leader has no commit index to spread, and no election to hasten. */
@@ -127,8 +131,14 @@ public final class QuorumReplica implements RatisReplica {
                 : leadership.leader().filter(core.leaderStreams()::isOpen).isPresent();
     }
 
+    /** Not on a virtual thread, whose carrier would be lost for as long as the disk hangs. */
     private CompletableFuture<Void> flush() {
-        return CompletableFuture.runAsync(() -> core.live().use(OrderedStore::flush), core.executor());
+        return CompletableFuture.runAsync(
+                () -> {
+                    core.disks().flusher().attach();
+                    core.live().use(OrderedStore::flush);
+                },
+                Thread.ofPlatform().name("store-flush-" + config.self()).daemon()::start);
     }
 
     private void hurry() {
@@ -150,7 +160,7 @@ public final class QuorumReplica implements RatisReplica {
     private LeaderWatch watchLeader(PortProbe probe) {
         LeaderWatch watch = new LeaderWatch(
                 config.self(),
-                new RatisFollower(core.server(), division, leadership),
+                new RatisFollower(core.server(), division, leadership, core.disks()),
                 core.leaderStreams(),
                 probe,
                 parts.peers(),
@@ -251,6 +261,23 @@ public final class QuorumReplica implements RatisReplica {
     @Override
     public Optional<String> trouble() {
         return core.progressWatch().trouble().or(this::lostMajority).or(core.standing()::trouble);
+    }
+
+    @Override
+    public DiskStatus disks() {
+        return core.disks().status();
+    }
+
+    @Override
+    public void diskReported(NodeId member, DiskReport report) {
+        if (membership().contains(member)) {
+            core.disks().heard(member, report);
+        }
+    }
+
+    @Override
+    public void onDiskStatus(Consumer<DiskStatus> listener) {
+        core.disks().onStatus(listener);
     }
 
     @Override
@@ -393,6 +420,7 @@ public final class QuorumReplica implements RatisReplica {
         numbers.put("replica.proposals_queued", proposer.queued());
         numbers.put("replica.read_rounds", barrier.rounds());
         numbers.put("replica.early_elections", leaderWatch == null ? 0 : leaderWatch.elections());
+        numbers.put("replica.handovers", core.disks().handovers());
         numbers.put("replica.links", core.spreader().linksInUse());
         numbers.put("replica.troubled", trouble().isPresent() ? 1 : 0);
         numbers.put("replica.applied_index", core.progress().applied().index());
@@ -407,6 +435,7 @@ public final class QuorumReplica implements RatisReplica {
         }
         core.stateMachine().closing();
         sweeper.close();
+        core.disks().close();
         core.leaderStreams().onBroken(member -> {});
         core.leaderSignal().close();
         proposer.close();

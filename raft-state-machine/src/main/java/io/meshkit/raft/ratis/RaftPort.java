@@ -1,7 +1,9 @@
 package io.meshkit.raft.ratis;
 
+import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.election.LeaderStreams;
+import io.meshkit.raft.health.DiskMonitor;
 import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.raft.link.Links;
 import io.meshkit.raft.link.Sender;
@@ -15,6 +17,7 @@ import javax.net.ssl.SSLSession;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.grpc.RaftServerProtocolServiceGrpc;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
@@ -46,6 +49,7 @@ final class RaftPort {
     private final TermVoteGuard guard;
     private final VoteGate votes;
     private final LeaderStreams streams;
+    private final DiskMonitor disks;
     private final Consumer<AppendEntriesRequestProto> appends;
     private final @Nullable RevocationCheck standing;
 
@@ -58,11 +62,13 @@ final class RaftPort {
             TermVoteGuard guard,
             VoteGate votes,
             LeaderStreams streams,
+            DiskMonitor disks,
             Consumer<AppendEntriesRequestProto> appends,
             Optional<RevocationCheck> standing) {
         this.guard = guard;
         this.votes = votes;
         this.streams = streams;
+        this.disks = disks;
         this.appends = appends;
         this.standing = standing.orElse(null);
     }
@@ -179,9 +185,21 @@ final class RaftPort {
                 replies.refuse(objection.get());
             } else if (message instanceof RequestVoteRequestProto && !votes.awaitOpen(VOTE_WAIT_MS)) {
                 replies.refuse("this member has no vote now");
+            } else if (message instanceof RequestVoteRequestProto vote && isUnwanted(vote)) {
+                replies.refuse("the candidate has reported that another member should lead");
+            } else if (message instanceof StartLeaderElectionRequestProto
+                    && disks.status().own().avoidsLeading()) {
+                replies.refuse("this member cannot lead well now");
             } else {
                 super.onMessage(message);
             }
+        }
+
+        /** Only a pre-vote is refused: a candidate that has raised its term has deposed the leader already. */
+        private boolean isUnwanted(RequestVoteRequestProto vote) {
+            return vote.getPreVote()
+                    && disks.refusesPreVote(
+                            new NodeId(vote.getServerRequest().getRequestorId().toStringUtf8()));
         }
 
         @Override

@@ -6,6 +6,8 @@ import io.meshkit.raft.Errors;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.health.DiskMonitor;
+import io.meshkit.raft.health.RaftView;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -24,23 +26,51 @@ import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationInProgressException;
 import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
+import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
 /** Calls Ratis's administration in this process. */
-final class RatisAdmin {
+final class RatisAdmin implements DiskMonitor.Self {
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(60);
 
     private final RaftServer server;
     private final RaftServer.Division division;
     private final RatisLeadership leadership;
+    private final CommitSpreader spreader;
     private final ClientId clientId = ClientId.randomId();
     private final AtomicLong callIds = new AtomicLong();
 
-    RatisAdmin(RaftServer server, RaftServer.Division division, RatisLeadership leadership) {
+    RatisAdmin(RaftServer server, RaftServer.Division division, RatisLeadership leadership, CommitSpreader spreader) {
         this.server = server;
         this.division = division;
         this.leadership = leadership;
+        this.spreader = spreader;
+    }
+
+    @Override
+    public RaftView view() {
+        DivisionInfo info = division.getInfo();
+        long term = info.getCurrentTerm();
+        return new RaftView(
+                term,
+                leadership.leadsIn(term),
+                info.getLeaderId() != null,
+                division.getRaftLog().getFlushIndex(),
+                division.getRaftLog().getLastCommittedIndex(),
+                leadership.voters(),
+                spreader.followers());
+    }
+
+    @Override
+    public List<NodeId> members() {
+        return leadership.membership().members().stream().map(Member::id).toList();
+    }
+
+    /** Ratis's own way to step down needs its server lock, and lets this member stand again at once. */
+    @Override
+    public void resign(long term) {
+        spreader.stopAppenders(term);
     }
 
     /** Takes a snapshot if there is anything new; completes when the updater has done so. */
@@ -57,7 +87,8 @@ final class RatisAdmin {
     }
 
     /** As {@link io.meshkit.raft.Replica#transferLeadership}. */
-    CompletableFuture<NodeId> transferLeadership(NodeId target, long deadlineMs) {
+    @Override
+    public CompletableFuture<NodeId> transferLeadership(NodeId target, long deadlineMs) {
         if (!division.getInfo().isLeader()) {
             return CompletableFuture.failedFuture(leadership.notLeading());
         }

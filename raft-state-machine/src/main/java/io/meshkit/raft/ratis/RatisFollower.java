@@ -3,6 +3,7 @@ package io.meshkit.raft.ratis;
 import io.meshkit.raft.Member;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.election.LeaderWatch;
+import io.meshkit.raft.health.DiskMonitor;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -20,11 +21,13 @@ final class RatisFollower implements LeaderWatch.Self {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final RatisLeadership leadership;
+    private final DiskMonitor disks;
 
-    RatisFollower(RaftServer server, RaftServer.Division division, RatisLeadership leadership) {
+    RatisFollower(RaftServer server, RaftServer.Division division, RatisLeadership leadership, DiskMonitor disks) {
         this.server = server;
         this.division = division;
         this.leadership = leadership;
+        this.disks = disks;
     }
 
     @Override
@@ -57,7 +60,7 @@ final class RatisFollower implements LeaderWatch.Self {
     @Override
     public boolean stand(NodeId leader) throws IOException {
         @Nullable TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        if (last == null) {
+        if (last == null || disks.status().own().avoidsLeading()) {
             return false;
         }
         RaftGroupMemberId from = RaftGroupMemberId.valueOf(

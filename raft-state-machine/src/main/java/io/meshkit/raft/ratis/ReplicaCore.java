@@ -10,6 +10,7 @@ import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.election.LeaderStreams;
+import io.meshkit.raft.health.DiskMonitor;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.StaleDirectoryCheck;
 import io.meshkit.raft.identity.VoteGate;
@@ -49,6 +50,7 @@ record ReplicaCore(
         LogEvidence evidence,
         StaleDirectoryCheck standing,
         ProgressWatch progressWatch,
+        DiskMonitor disks,
         LogThread logThread,
         ExecutorService executor,
         Deque<AutoCloseable> opened)
@@ -114,6 +116,9 @@ record ReplicaCore(
         VoteGate votes = new VoteGate(config.self(), data.isReturning(), System::nanoTime);
         StaleDirectoryCheck standing = new StaleDirectoryCheck(data, votes, progress, parts.fatal());
         SnapshotInstaller installer = new SnapshotInstaller(directories, parts.opener(), tables, parts.peers());
+        DiskMonitor disks =
+                new DiskMonitor(config, parts.peers(), () -> progress.applied().index());
+        opened.push(disks);
         ReplicaStateMachine stateMachine = new ReplicaStateMachine(
                 config,
                 parts,
@@ -126,9 +131,11 @@ record ReplicaCore(
                 guard,
                 votes,
                 leaderSignal,
+                disks,
                 executor);
-        ProgressWatch progressWatch = new ProgressWatch(progress, installer::isFetching, parts.fatal()::restart);
-        RaftPort port = new RaftPort(guard, votes, leaderStreams, progressWatch::heard, standing(config));
+        ProgressWatch progressWatch = new ProgressWatch(
+                progress, () -> installer.isFetching() || disks.status().isStalled(), parts.fatal()::restart);
+        RaftPort port = new RaftPort(guard, votes, leaderStreams, disks, progressWatch::heard, standing(config));
         CommitSpreader spreader = new CommitSpreader();
         LogEvidence evidence = new LogEvidence(standing, progress, spreader);
         LogThread logThread = new LogThread(config.self());
@@ -159,6 +166,7 @@ record ReplicaCore(
                 evidence,
                 standing,
                 progressWatch,
+                disks,
                 logThread,
                 executor,
                 opened);

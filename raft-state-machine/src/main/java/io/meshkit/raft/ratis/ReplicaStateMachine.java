@@ -11,6 +11,7 @@ import io.meshkit.raft.Progress;
 import io.meshkit.raft.RaftLimits;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaParts;
+import io.meshkit.raft.health.DiskMonitor;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.raft.log.FailedEntries;
@@ -79,6 +80,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     private final TermVoteGuard guard;
     private final VoteGate votes;
     private final LeaderSignal leaderSignal;
+    private final DiskMonitor disks;
     private final Executor executor;
     private final ConfigurationRow configuration = new ConfigurationRow();
     private final AtomicBoolean closing = new AtomicBoolean();
@@ -108,6 +110,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
             TermVoteGuard guard,
             VoteGate votes,
             LeaderSignal leaderSignal,
+            DiskMonitor disks,
             Executor executor) {
         this.config = config;
         this.parts = parts;
@@ -120,6 +123,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
         this.guard = guard;
         this.votes = votes;
         this.leaderSignal = leaderSignal;
+        this.disks = disks;
         this.executor = executor;
         setLastAppliedTermIndex(termIndex(progress.applied()));
         this.latestSnapshot = snapshotInfo(progress.snapshot());
@@ -183,10 +187,18 @@ final class ReplicaStateMachine extends BaseStateMachine {
         return transaction;
     }
 
+    /** Ratis calls this on the thread that writes the log, before each sync. */
+    @Override
+    public CompletableFuture<Void> flush(long logIndex) {
+        disks.logWriter().attach();
+        return CompletableFuture.completedFuture(null);
+    }
+
     // --- Applying ---
 
     @Override
     public CompletableFuture<Message> applyTransaction(TransactionContext transaction) {
+        disks.applier().attach();
         if (isPaused()) {
             // The store is about to be replaced; the updater then continues from the new store's position.
             return CompletableFuture.completedFuture(Message.EMPTY);
@@ -205,6 +217,7 @@ final class ReplicaStateMachine extends BaseStateMachine {
     /** Ratis's own entries, that is configurations. They only move the position. */
     @Override
     public void notifyTermIndexUpdated(long term, long index) {
+        disks.applier().attach();
         if (isPaused()) {
             return;
         }

@@ -33,8 +33,10 @@ import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.LeaderLossVote;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
+import io.meshkit.raft.health.DiskReport;
 import io.meshkit.server.bootstrap.RenewalCalls;
 import io.meshkit.server.disk.DiskCalls;
+import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.members.MemberCalls;
 import io.meshkit.server.tracing.CallTrace;
 import io.meshkit.server.verbs.Leadership;
@@ -106,6 +108,15 @@ public final class GrpcPeerRpc
     @Override
     public CompletableFuture<Boolean> isDiskLow(NodeId member, long timeoutMs) {
         return current(member, timeoutMs).thenApply(CurrentTermResponse::getDiskLow);
+    }
+
+    @Override
+    public CompletableFuture<DiskReport> exchangeDiskReports(NodeId member, DiskReport own, long timeoutMs) {
+        CurrentTermRequest request =
+                CurrentTermRequest.newBuilder().setDisk(DiskReports.toProto(own)).build();
+        return GrpcPeerRpc.<NodeServiceStub, CurrentTermResponse>call(
+                        stub(member, timeoutMs), (stub, observer) -> stub.currentTerm(request, observer))
+                .thenApply(response -> DiskReports.fromProto(response.getDisk()));
     }
 
     private CompletableFuture<CurrentTermResponse> current(NodeId member, long timeoutMs) {

@@ -21,6 +21,7 @@ import io.meshkit.internal.v1.ReadIndexRequest;
 import io.meshkit.internal.v1.ReadIndexResponse;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.verbs.Leadership;
 import io.meshkit.server.verbs.leader.LeaderLog;
 import io.meshkit.server.verbs.status.QuorumStatus;
@@ -102,6 +103,9 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         if (!replica.isLeader() || replica.currentTerm() != term) {
             throw notLeading("this node does not lead in term " + term);
         }
+        if (replica.disks().refusesCalls()) {
+            throw notLeading(DiskReports.describe(replica.self(), replica.disks().own()));
+        }
         if (!isForwardable(command)) {
             throw RegistryException.of(
                     ErrorCode.FORBIDDEN,
@@ -136,12 +140,15 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
 
     @Override
     public void currentTerm(CurrentTermRequest request, StreamObserver<CurrentTermResponse> observer) {
+        CurrentTermResponse.Builder response =
+                CurrentTermResponse.newBuilder().setDiskLow(log.disk().isLow());
+        if (request.hasDisk()) {
+            replica.diskReported(NodeGate.CALLER.get(), DiskReports.fromProto(request.getDisk()));
+            response.setDisk(DiskReports.toProto(replica.disks().own()));
+        }
         complete(
                 observer,
-                term -> CurrentTermResponse.newBuilder()
-                        .setTerm(term)
-                        .setDiskLow(log.disk().isLow())
-                        .build(),
+                term -> response.setTerm(term).build(),
                 () -> CompletableFuture.completedFuture(replica.currentTerm()));
     }
 

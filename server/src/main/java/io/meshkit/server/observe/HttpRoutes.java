@@ -19,7 +19,7 @@ import java.util.function.Supplier;
 
 /**
  * The plain HTTP resources. {@code /livez} and {@code /readyz} are open, because probes have no credential, and say
- * only yes or no; details need {@code mesh.observe}.
+ * only yes or no, and which disk is at fault; details need {@code mesh.observe}.
  */
 public final class HttpRoutes {
     private static final long DETAILS_MS = 2_000;
@@ -59,7 +59,11 @@ public final class HttpRoutes {
     }
 
     private Response ready() {
-        return readiness.isReady() ? Response.text(200, "ok\n") : Response.text(503, "not ready\n");
+        if (readiness.isReady()) {
+            return Response.text(200, "ok\n");
+        }
+        return Response.text(
+                503, "not ready" + readiness.diskProblem().map(": "::concat).orElse("") + "\n");
     }
 
     /** Like {@code /readyz}, but with details for callers that may see them. */

@@ -4,6 +4,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.Appender;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
@@ -36,7 +37,8 @@ public final class Logging {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
         context.reset();
         Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
-        RepeatedLines lines = new RepeatedLines(List.of(console(context, config), file(context, config)));
+        RepeatedLines lines =
+                new RepeatedLines(List.of(inBackground(console(context, config)), inBackground(file(context, config))));
         lines.setContext(context);
         lines.start();
         root.addAppender(lines);
@@ -66,6 +68,12 @@ public final class Logging {
     /** Writes out what is buffered, and ends logging. */
     public static void stop() {
         ((LoggerContext) LoggerFactory.getILoggerFactory()).stop();
+    }
+
+    private static BackgroundAppender inBackground(Appender<ILoggingEvent> target) {
+        BackgroundAppender appender = new BackgroundAppender(target);
+        appender.start();
+        return appender;
     }
 
     private static ConsoleAppender<ILoggingEvent> console(LoggerContext context, ServerConfig.Log config) {

@@ -29,6 +29,10 @@ final class RaftFamilies {
                             "meshkit_raft_early_elections_total",
                             "Elections that the node has started because the leader's process was gone.")
                     .ofRatis("replica.early_elections"),
+            counter(
+                            "meshkit_raft_handovers_total",
+                            "Times that the node has tried to give up the leadership for lack of progress.")
+                    .ofRatis("replica.handovers"),
             gauge("meshkit_raft_links", "Followers that the leader reaches by a link; the others it reaches by gRPC.")
                     .ofRatis("replica.links"),
             gauge("meshkit_raft_proposals_queued", "Commands queued for the Raft log.")

@@ -4,6 +4,9 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
+import io.meshkit.raft.health.DiskReport;
+import io.meshkit.raft.health.DiskStatus;
+import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -14,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,13 +69,45 @@ public final class Leadership {
             throw RegistryException.of(ErrorCode.NO_LEADER, "this node does not lead", "ask the leader");
         }
         NodeId target = request.getNode().isEmpty() ? mostUpToDate(deadline) : member(request.getNode());
-        NodeId now = target.equals(replica.self())
-                ? target
-                : Waits.await(replica.transferLeadership(target, deadline.remainingMs()), deadline);
         return TransferLeadershipResponse.newBuilder()
-                .setLeader(now.value())
-                .setTerm(replica.currentTerm())
+                .setLeader(target.value())
+                .setTerm(target.equals(replica.self()) ? replica.currentTerm() : transferTo(target, deadline))
                 .build();
+    }
+
+    /**
+     * Returns the term in which the target leads. Raft reports success only after this node has stored that term, which
+     * a slow or hung disk delays, so the target is asked as well.
+     */
+    private long transferTo(NodeId target, Deadline deadline) {
+        DiskStatus disks = replica.disks();
+        if (disks.avoidsLeading(target)) {
+            DiskReport report = disks.others().getOrDefault(target, DiskReport.UNMEASURED);
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    report.state() == DiskReport.State.HEALTHY
+                            ? target + " has recently given up the leadership, because its entries did not arrive"
+                            : DiskReports.describe(target, report),
+                    "choose another member, or wait until it has recovered");
+        }
+        CompletableFuture<NodeId> transfer = replica.transferLeadership(target, deadline.remainingMs());
+        while (!deadline.passed() && !Thread.currentThread().isInterrupted() && !endsSoon(transfer)) {
+            if (!replica.isLeader()) {
+                Deadline until = deadline.orInMs(STATUS_TIMEOUT_MS);
+                Optional<GetQuorumStatusResponse> status = answered(calls.status(target, until.remainingMs()), until);
+                if (status.isPresent() && status.get().getLeader().equals(target.value())) {
+                    return status.get().getTerm();
+                }
+            }
+        }
+        Waits.await(transfer, deadline);
+        return replica.currentTerm();
+    }
+
+    private static boolean endsSoon(CompletableFuture<?> transfer) {
+        return transfer.handle((result, failure) -> true)
+                .completeOnTimeout(false, PAUSE_MS, TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /**
@@ -89,7 +125,7 @@ public final class Leadership {
                 return;
             }
             try {
-                Waits.await(replica.transferLeadership(next, attempt.remainingMs()), attempt);
+                transferTo(next, attempt);
                 LOG.info("{} is now the leader", next);
                 return;
             } catch (RegistryException e) {
@@ -129,7 +165,7 @@ public final class Leadership {
         Deadline until = deadline.orInMs(STATUS_TIMEOUT_MS);
         List<CompletableFuture<Candidate>> asked = new ArrayList<>();
         for (NodeId member : members.get()) {
-            if (!member.equals(replica.self())) {
+            if (!member.equals(replica.self()) && !replica.disks().avoidsLeading(member)) {
                 asked.add(calls.status(member, until.remainingMs())
                         .thenApply(status -> new Candidate(member, status.getReady(), status.getLogEndIndex())));
             }
@@ -140,11 +176,11 @@ public final class Leadership {
                 .map(Candidate::member)
                 .orElseThrow(() -> RegistryException.of(
                         ErrorCode.PRECONDITION_FAILED,
-                        "no other member answers",
+                        "no other member answers and is able to lead",
                         "start another member before this one gives up leadership"));
     }
 
-    private static Optional<Candidate> answered(CompletableFuture<Candidate> future, Deadline until) {
+    private static <T> Optional<T> answered(CompletableFuture<T> future, Deadline until) {
         try {
             return Optional.of(Waits.await(future, until));
         } catch (RegistryException e) {

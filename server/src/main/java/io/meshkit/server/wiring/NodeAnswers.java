@@ -10,6 +10,7 @@ import io.meshkit.server.bootstrap.Bootstrapping;
 import io.meshkit.server.bootstrap.LastIssuer;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskProblems;
+import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.leases.LeaseAnswers;
 import io.meshkit.server.members.MemberAnswers;
 import io.meshkit.server.members.MemberChanges;
@@ -68,6 +69,7 @@ public record NodeAnswers(
                 node.liveNumber("leader wait", now -> now.limits().leaderWaitMs()));
         Barrier barrier = new Barrier(replica, others.leader(), retry);
         Readiness readiness = new Readiness(
+                replica,
                 barrier,
                 () -> clients.access().revision() > 0 || !node.principals().hasAdmin());
         // The node's own work, and calls that need no leader, continue while it starts or stops.
@@ -93,6 +95,7 @@ public record NodeAnswers(
         Authorities authorities = bootstrapping.authorities(replica, node.certificates(), others.authorities());
         authorities.register(node.metrics());
         DiskProblems diskProblems = new DiskProblems(node.metrics(), System::nanoTime);
+        replica.onDiskStatus(disks -> DiskReports.publish(replica.self(), disks, diskProblems));
         return new NodeAnswers(
                 replica,
                 log,

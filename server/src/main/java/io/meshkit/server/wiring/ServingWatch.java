@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells clients when to use another node or connection: by the health service while the node is starting, stopping or cut
- * off from the quorum, and by GOAWAY when it has become cut off or a connection's certificate has expired. Thread: its own.
+ * Tells clients when to use another node or connection: by the health service while the node is starting, stopping,
+ * cut off from the quorum or held up by its disk, and by GOAWAY when it has become cut off or a connection's
+ * certificate has expired. Thread: its own.
  */
 final class ServingWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ServingWatch.class);
@@ -66,9 +67,8 @@ final class ServingWatch implements AutoCloseable {
         leaderlessMs = accepting && replica.leader().isEmpty() ? leaderlessMs + INTERVAL_MS : 0;
         boolean wasCutOff = cutOff;
         cutOff = leaderlessMs > cutOffAfterMs;
-        server.health()
-                .setStatus(
-                        HealthChecks.SERVICE, accepting && !cutOff ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
+        boolean serving = accepting && !cutOff && !replica.disks().unready();
+        server.health().setStatus(HealthChecks.SERVICE, serving ? ServingStatus.SERVING : ServingStatus.NOT_SERVING);
         if (cutOff && !wasCutOff) {
             LOG.warn("no leader has been known for {} ms: clients are asked to connect to another node", cutOffAfterMs);
             server.drainConnections(session -> true);

@@ -44,7 +44,7 @@ final class NodePorts {
                 new Leadership(replica, () -> List.of(FakeReplica.SELF), null),
                 new QuorumStatus(
                         replica,
-                        new Readiness(barrier, () -> true),
+                        new Readiness(replica, barrier, () -> true),
                         "test",
                         List::of,
                         "test",

@@ -3,8 +3,12 @@ package io.meshkit.server.verbs.status;
 import io.grpc.Context;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.raft.Replica;
+import io.meshkit.raft.health.DiskStatus;
+import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.waiting.Deadline;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
@@ -18,12 +22,14 @@ public final class Readiness {
     /** How long a call waits for a starting node that knows the leader, and may be about to catch up. */
     private static final long STARTING_WAIT_MS = 200;
 
+    private final Replica replica;
     private final Barrier barrier;
     private final BooleanSupplier begun;
     private volatile boolean draining;
 
     /** @param begun whether the state has what every new registry is given first */
-    public Readiness(Barrier barrier, BooleanSupplier begun) {
+    public Readiness(Replica replica, Barrier barrier, BooleanSupplier begun) {
+        this.replica = replica;
         this.begun = begun;
         this.barrier = barrier;
     }
@@ -33,8 +39,20 @@ public final class Readiness {
         draining = true;
     }
 
-    /** Whether the node has caught up with the quorum once since it started, and has not begun to stop. */
+    /** Names this node and its disk, if the disk is the reason why clients should use another node. */
+    public Optional<String> diskProblem() {
+        DiskStatus disks = replica.disks();
+        return disks.unready() ? Optional.of(DiskReports.describe(replica.self(), disks.own())) : Optional.empty();
+    }
+
+    /**
+     * Whether the node has caught up with the quorum once since it started, has not begun to stop, and does not have a
+     * stalled disk while the others can serve.
+     */
     public boolean acceptsCalls() {
+        if (replica.disks().refusesCalls()) {
+            return false;
+        }
         if (!draining && barrier.newest().isEmpty() && barrier.knowsLeader()) {
             passes(STARTING_WAIT_MS);
         }
@@ -48,6 +66,11 @@ public final class Readiness {
         }
         if (draining) {
             throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");
+        }
+        Optional<String> disk = diskProblem();
+        if (disk.isPresent()) {
+            throw RegistryException.of(
+                    ErrorCode.NO_QUORUM, disk.get(), "use another node; see: omnirelay quorum status");
         }
         if (barrier.knowsLeader()) {
             throw refusal(ErrorCode.NO_QUORUM, "this node is starting, and has not caught up with the quorum yet");
@@ -71,7 +94,7 @@ public final class Readiness {
      * time to say that the node is not ready.
      */
     boolean isReady(Deadline asker) {
-        if (draining || !begun.getAsBoolean()) {
+        if (draining || replica.disks().unready() || !begun.getAsBoolean()) {
             return false;
         }
         return passedRecently() || (passes(Math.min(WAIT_MS, asker.remainingMs() / 2)) && !draining);

@@ -18,7 +18,7 @@ class ReadinessTest {
     private final FakeLeader leader = new FakeLeader();
     private final Barrier barrier =
             new Barrier(replica, leader, new LeaderRetry(replica, new LeaderEvents(replica), () -> 300));
-    private final Readiness readiness = new Readiness(barrier, () -> true);
+    private final Readiness readiness = new Readiness(replica, barrier, () -> true);
 
     @Test
     void drained_refusesCallsRetryably() {

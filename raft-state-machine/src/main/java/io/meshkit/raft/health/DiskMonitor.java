@@ -1,0 +1,211 @@
+package io.meshkit.raft.health;
+
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.PeerRpc;
+import io.meshkit.raft.ReplicaConfig;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Samples the threads that use the disk, exchanges reports with the other members while there is a problem, and does
+ * what {@link HandoverPolicy} decides. Thread-safe.
+ */
+public final class DiskMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskMonitor.class);
+    private static final int TICKS_PER_EXCHANGE = 5;
+    private static final long EXCHANGE_TIMEOUT_MS = 2_000;
+
+    /** A flush in the background delays no write, and may rightly take long. */
+    private static final long FLUSH_ALLOWANCE_MS = 30_000;
+
+    /** This member's Raft server. */
+    public interface Self {
+        /** Must not block. */
+        RaftView view();
+
+        /** The voters and the listeners. */
+        List<NodeId> members();
+
+        CompletableFuture<NodeId> transferLeadership(NodeId target, long deadlineMs);
+
+        /** Stops sending entries and heartbeats as the leader of this term. */
+        void resign(long term);
+    }
+
+    private final NodeId id;
+    private final PeerRpc peers;
+    private final LongSupplier appliedIndex;
+    private final long electionMs;
+    private final HandoverPolicy policy;
+    private final DiskProbe probe;
+    private final BlockedThread logWriter = new BlockedThread();
+    private final BlockedThread applier = new BlockedThread();
+    private final BlockedThread flusher = new BlockedThread();
+    private final Queue<Map.Entry<NodeId, DiskReport>> received = new ConcurrentLinkedQueue<>();
+    private final Queue<Thread> running = new ConcurrentLinkedQueue<>();
+    private final AtomicLong handovers = new AtomicLong();
+    private final ThreadFactory threads;
+    private final ExecutorService exchanges;
+
+    private volatile DiskStatus status;
+    private volatile boolean prefersOtherCandidates;
+    private volatile Consumer<DiskStatus> listener = ignored -> {};
+
+    public DiskMonitor(ReplicaConfig config, PeerRpc peers, LongSupplier appliedIndex) {
+        this.id = config.self();
+        this.peers = peers;
+        this.appliedIndex = appliedIndex;
+        this.electionMs = config.timeouts().electionMax().toMillis();
+        this.policy = new HandoverPolicy(id, config.directory().toAbsolutePath().toString(), electionMs);
+        this.probe = new DiskProbe(config.directory());
+        this.status = policy.status();
+        this.threads =
+                Thread.ofPlatform().name("disk-monitor-" + id + "-", 0).daemon().factory();
+        this.exchanges = new ThreadPoolExecutor(
+                0, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), threads, new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    public void start(Self self) {
+        running.add(threads.newThread(probe));
+        running.add(threads.newThread(() -> run(self)));
+        running.forEach(Thread::start);
+    }
+
+    /** The thread that writes the Raft log. */
+    public BlockedThread logWriter() {
+        return logWriter;
+    }
+
+    /** The thread that applies entries and takes snapshots. */
+    public BlockedThread applier() {
+        return applier;
+    }
+
+    /** The thread that flushes the store before a snapshot. */
+    public BlockedThread flusher() {
+        return flusher;
+    }
+
+    public DiskStatus status() {
+        return status;
+    }
+
+    /** Sets the listener that gets the status twice a second while a member has a problem, and shortly afterwards. */
+    public void onStatus(Consumer<DiskStatus> listener) {
+        this.listener = listener;
+    }
+
+    /** Records the report of another member. */
+    public void heard(NodeId member, DiskReport report) {
+        received.add(Map.entry(member, report));
+    }
+
+    public boolean refusesPreVote(NodeId candidate) {
+        return prefersOtherCandidates && status.avoidsLeading(candidate);
+    }
+
+    /** How often this member has tried to give up the leadership. */
+    public long handovers() {
+        return handovers.get();
+    }
+
+    private void run(Self self) {
+        for (long ticks = 0; ; ticks++) {
+            long began = System.nanoTime();
+            try {
+                Thread.sleep(HandoverPolicy.TICK_MS);
+            } catch (InterruptedException e) {
+                return;
+            }
+            long sleptMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began);
+            try {
+                tick(self, Math.max(0, sleptMs - HandoverPolicy.TICK_MS));
+                if (ticks % TICKS_PER_EXCHANGE == 0) {
+                    publish(self);
+                }
+            } catch (RuntimeException e) {
+                LOG.error("failed to check the progress of the disk", e);
+            }
+        }
+    }
+
+    private void tick(Self self, long lateMs) {
+        for (var report = received.poll(); report != null; report = received.poll()) {
+            policy.heard(report.getKey(), report.getValue());
+        }
+        RaftView raft = self.view();
+        long syncMs = Math.max(probe.sample(), logWriter.sample(raft.flushedIndex()));
+        // The store also computes in native code, so it counts for stalls but not for the latency.
+        long storeMs = Math.max(applier.sample(appliedIndex.getAsLong()), flusher.sample(0) - FLUSH_ALLOWANCE_MS);
+        policy.tick(raft, Math.max(syncMs, storeMs), Math.max(syncMs, probe.lastMs()), lateMs)
+                .ifPresent(action ->
+                        threads.newThread(() -> act(self, action, raft.term())).start());
+        DiskReport before = status.own();
+        status = policy.status();
+        prefersOtherCandidates = policy.prefersOtherCandidates();
+        if (status.own().state() != before.state()) {
+            logChange(status.own());
+        }
+    }
+
+    private static void logChange(DiskReport own) {
+        switch (own.state()) {
+            case HEALTHY -> LOG.info("the disk of {} has recovered", own.path());
+            case SLOW -> LOG.warn("the disk of {} is slow: a sync takes {} ms", own.path(), own.delayMs());
+            case STALLED -> LOG.error("the disk of {} has not responded for {} ms", own.path(), own.delayMs());
+        }
+    }
+
+    private void act(Self self, HandoverPolicy.Action action, long term) {
+        handovers.incrementAndGet();
+        switch (action) {
+            case HandoverPolicy.Transfer(NodeId target, String reason) -> {
+                // The result says nothing: with a hung disk, this member cannot learn who leads next.
+                var unused = self.transferLeadership(target, electionMs);
+                LOG.warn("transferring the leadership to {}, because {}", target, reason);
+            }
+            case HandoverPolicy.Resign(String reason) -> {
+                self.resign(term);
+                LOG.warn("giving up the leadership, because {}", reason);
+            }
+        }
+    }
+
+    private void publish(Self self) {
+        boolean needsExchange = policy.needsExchange();
+        DiskStatus now = status;
+        if (needsExchange || !now.others().isEmpty()) {
+            exchanges.execute(() -> {
+                if (needsExchange) {
+                    self.members().stream().filter(member -> !member.equals(id)).forEach(this::exchange);
+                }
+                listener.accept(now);
+            });
+        }
+    }
+
+    private void exchange(NodeId member) {
+        var unused = peers.exchangeDiskReports(member, status.own(), EXCHANGE_TIMEOUT_MS)
+                .thenAccept(report -> heard(member, report));
+    }
+
+    /** Does not wait for the threads, which the disk may hold. */
+    @Override
+    public void close() {
+        running.forEach(Thread::interrupt);
+        exchanges.shutdownNow();
+    }
+}

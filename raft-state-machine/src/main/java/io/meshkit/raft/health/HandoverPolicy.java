@@ -1,0 +1,236 @@
+package io.meshkit.raft.health;
+
+import io.meshkit.raft.FollowerProgress;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.health.DiskReport.State;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides when a member gives up the leadership, and when it avoids leading.
+ *
+ * <p>A leader goes only if the other voters form a majority without it, and their disks are much faster than its own
+ * delay. That delay is a stalled operation, the latency of a slow disk, or the time for which entries have waited for
+ * followers that answer heartbeats.
+ *
+ * <p>Time passes only by ticks, so a paused process sees no delay. Deterministic, and not thread-safe.
+ */
+final class HandoverPolicy {
+    static final long TICK_MS = 100;
+
+    /** No disk below this latency counts as slow. */
+    static final long SLOW_MS = 100;
+
+    /** From this latency on, a disk is reported even if all are as slow. */
+    static final long VERY_SLOW_MS = 1_000;
+
+    /** How long a member avoids leading after its entries did not arrive; it cannot tell when they would again. */
+    static final long BACKOFF_MIN_MS = 60_000;
+
+    private static final long BACKOFF_MAX_MS = 16 * BACKOFF_MIN_MS;
+    private static final long STALL_MIN_MS = 4_000;
+    private static final int MUCH_FASTER = 5;
+    private static final long REPORT_EXPIRY_MS = 3_000;
+
+    /** A transfer that fails blocks writes for an election timeout, so a slow leader does not repeat it sooner. */
+    private static final long RETRY_MS = 30_000;
+
+    /** What the leader does. */
+    sealed interface Action {}
+
+    /** Transfers the leadership to the member. */
+    record Transfer(NodeId target, String reason) implements Action {}
+
+    /** Stops sending heartbeats, so that the others elect a leader. */
+    record Resign(String reason) implements Action {}
+
+    private record Heard(DiskReport report, long atMs) {}
+
+    private final NodeId self;
+    private final String path;
+    private final long electionMs;
+    private final long stallMs;
+    private final DiskLatency latency = new DiskLatency();
+    private final Map<NodeId, Heard> heard = new HashMap<>();
+
+    private long nowMs;
+    private long blockedMs;
+    private long leaderlessMs;
+    private long exchangeUntilMs;
+    private boolean slowerThanOthers;
+
+    private long replicationProgress;
+    private long replicationWaitMs;
+    private long backoffMs;
+    private long backoffUntilMs;
+
+    private long transferTerm = -1;
+    private long transferAtMs;
+    private long resignedTerm = -1;
+
+    /** @param electionMs the maximum election timeout */
+    HandoverPolicy(NodeId self, String path, long electionMs) {
+        this.self = self;
+        this.path = path;
+        this.electionMs = electionMs;
+        this.stallMs = Math.max(STALL_MIN_MS, 2 * electionMs);
+    }
+
+    void heard(NodeId member, DiskReport report) {
+        heard.put(member, new Heard(report, nowMs));
+    }
+
+    /**
+     * Advances the time by {@link #TICK_MS}.
+     *
+     * @param blockedMs how long the oldest unfinished operation on the disk has taken
+     * @param syncMs    as in {@link DiskLatency#add}
+     * @param lateMs    as in {@link DiskLatency#add}
+     */
+    Optional<Action> tick(RaftView raft, long blockedMs, long syncMs, long lateMs) {
+        nowMs += TICK_MS;
+        this.blockedMs = blockedMs;
+        latency.add(syncMs, lateMs);
+        leaderlessMs = raft.knowsLeader() ? 0 : leaderlessMs + TICK_MS;
+        heard.values().removeIf(entry -> nowMs - entry.atMs() > REPORT_EXPIRY_MS);
+        timeReplication(raft);
+
+        long delayMs = isStalled() ? blockedMs : latency.lowMs();
+        // A stalled member may be unable to receive reports, so heartbeats have to do.
+        Predicate<NodeId> faster = member -> isFaster(member, delayMs, isStalled() && answers(raft, member));
+        boolean othersAreFaster = delayMs >= SLOW_MS && isMajority(raft, faster);
+        // The loss of one faster member does not make this one a better leader than the rest.
+        slowerThanOthers = othersAreFaster
+                || (slowerThanOthers
+                        && delayMs >= SLOW_MS
+                        && heard.keySet().stream().anyMatch(faster));
+
+        Optional<Action> action = Optional.empty();
+        if (raft.leads() && raft.term() != resignedTerm) {
+            action = othersAreFaster ? leaveForDisk(raft, faster, delayMs) : leaveForReplication(raft);
+        }
+        if (delayMs >= SLOW_MS || Math.max(blockedMs, replicationWaitMs) >= VERY_SLOW_MS || avoidsLeading()) {
+            exchangeUntilMs = nowMs + REPORT_EXPIRY_MS;
+        }
+        return action;
+    }
+
+    private void timeReplication(RaftView raft) {
+        long progress = raft.term()
+                + raft.committedIndex()
+                + raft.followers().stream()
+                        .mapToLong(FollowerProgress::matchIndex)
+                        .sum();
+        boolean waits = raft.leads()
+                && raft.flushedIndex() > raft.committedIndex()
+                && progress == replicationProgress
+                && isMajority(raft, member -> answers(raft, member));
+        replicationWaitMs = waits ? replicationWaitMs + TICK_MS : 0;
+        replicationProgress = progress;
+    }
+
+    private Optional<Action> leaveForDisk(RaftView raft, Predicate<NodeId> faster, long delayMs) {
+        String reason = isStalled()
+                ? "the disk of " + path + " has not responded for " + delayMs + " ms"
+                : "the disk of " + path + " takes " + delayMs + " ms to sync, much longer than those of a majority";
+        long sinceTransferMs = transferTerm == raft.term() ? nowMs - transferAtMs : Long.MAX_VALUE;
+        if (sinceTransferMs >= RETRY_MS) {
+            Optional<NodeId> target = raft.followers().stream()
+                    .filter(follower -> raft.voters().getFirst().contains(follower.member()))
+                    .filter(follower -> faster.test(follower.member()) && canLead(raft, follower.member()))
+                    .max(Comparator.comparingLong(FollowerProgress::matchIndex))
+                    .map(FollowerProgress::member);
+            if (target.isPresent()) {
+                transferTerm = raft.term();
+                transferAtMs = nowMs;
+                return Optional.of(new Transfer(target.get(), reason));
+            }
+        }
+        return isStalled() && sinceTransferMs >= electionMs ? resign(raft, reason) : Optional.empty();
+    }
+
+    /** No follower has all entries, so a transfer cannot work. */
+    private Optional<Action> leaveForReplication(RaftView raft) {
+        if (replicationWaitMs < stallMs + electionMs / 2
+                || nowMs < backoffUntilMs
+                || !isMajority(raft, member -> isFaster(member, replicationWaitMs, true) && canLead(raft, member))) {
+            return Optional.empty();
+        }
+        boolean repeated = backoffMs > 0 && nowMs - backoffUntilMs < 2 * BACKOFF_MAX_MS;
+        backoffMs = repeated ? Math.min(2 * backoffMs, BACKOFF_MAX_MS) : BACKOFF_MIN_MS;
+        backoffUntilMs = nowMs + backoffMs;
+        return resign(
+                raft,
+                "its followers answer heartbeats, but have acknowledged no entry for " + replicationWaitMs
+                        + " ms; check whether the network drops large packets from this node");
+    }
+
+    private Optional<Action> resign(RaftView raft, String reason) {
+        resignedTerm = raft.term();
+        return Optional.of(new Resign(reason));
+    }
+
+    private boolean isFaster(NodeId member, long delayMs, boolean ifUnknown) {
+        DiskReport report = reportOf(member);
+        return report == null ? ifUnknown : report.state() != State.STALLED && report.delayMs() <= delayMs / MUCH_FASTER;
+    }
+
+    private boolean canLead(RaftView raft, NodeId member) {
+        DiskReport report = reportOf(member);
+        return answers(raft, member) && (report == null || !report.avoidsLeading());
+    }
+
+    private @Nullable DiskReport reportOf(NodeId member) {
+        Heard entry = heard.get(member);
+        return entry == null ? null : entry.report();
+    }
+
+    private boolean answers(RaftView raft, NodeId member) {
+        return raft.followers().stream()
+                .anyMatch(follower -> follower.member().equals(member) && follower.silentMs() < electionMs);
+    }
+
+    /** Whether the other voters that pass the test are a majority of every configuration. */
+    private boolean isMajority(RaftView raft, Predicate<NodeId> test) {
+        Predicate<NodeId> counts = member -> !member.equals(self) && test.test(member);
+        return raft.voters().stream()
+                .allMatch(voters -> voters.stream().filter(counts).count() > voters.size() / 2);
+    }
+
+    private boolean isStalled() {
+        return blockedMs >= stallMs;
+    }
+
+    private boolean avoidsLeading() {
+        return isStalled() || slowerThanOthers || nowMs < backoffUntilMs;
+    }
+
+    /** Whether this member has something to report, or needs the reports of the others. */
+    boolean needsExchange() {
+        return nowMs < exchangeUntilMs;
+    }
+
+    /**
+     * Whether this member refuses pre-votes to those that avoid leading. It stops when no other has been elected for a
+     * while, because such a member may be the only one with all committed entries.
+     */
+    boolean prefersOtherCandidates() {
+        return !avoidsLeading() && leaderlessMs < 2 * electionMs;
+    }
+
+    DiskStatus status() {
+        boolean verySlow = latency.lowMs() >= VERY_SLOW_MS;
+        State state = isStalled() ? State.STALLED : slowerThanOthers || verySlow ? State.SLOW : State.HEALTHY;
+        Map<NodeId, DiskReport> others = new HashMap<>();
+        heard.forEach((member, entry) -> others.put(member, entry.report()));
+        return new DiskStatus(
+                new DiskReport(state, Math.max(blockedMs, latency.highMs()), avoidsLeading(), path),
+                Map.copyOf(others),
+                isStalled() || (slowerThanOthers && verySlow),
+                isStalled() && slowerThanOthers);
+    }
+}

@@ -1,0 +1,115 @@
+package io.meshkit.server.observe;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import ch.qos.logback.core.Appender;
+import ch.qos.logback.core.UnsynchronizedAppenderBase;
+import java.time.Instant;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Writes events on a thread of its own, so that a hung disk or a full pipe does not block the threads that log.
+ *
+ * <p>A caller normally waits until its line is written, so a crash loses nothing. Once a line has taken too long,
+ * callers stop waiting until the writer has caught up, and lines beyond a limit are dropped. Thread-safe.
+ */
+final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent> {
+    static final int QUEUED_MAX = 1_000;
+
+    private static final long WAIT_MS = 200;
+    private static final long STOP_WAIT_MS = 2_000;
+
+    private final Appender<ILoggingEvent> target;
+    private final ExecutorService writer;
+    private final AtomicInteger queued = new AtomicInteger();
+    private final AtomicLong dropped = new AtomicLong();
+    private volatile boolean behind;
+
+    BackgroundAppender(Appender<ILoggingEvent> target) {
+        this.target = target;
+        this.writer = Executors.newSingleThreadExecutor(
+                Thread.ofPlatform().name("log-" + target.getName()).daemon().factory());
+        setContext(target.getContext());
+    }
+
+    @Override
+    protected void append(ILoggingEvent event) {
+        if (behind && queued.get() >= QUEUED_MAX) {
+            dropped.incrementAndGet();
+            return;
+        }
+        event.prepareForDeferredProcessing();
+        queued.incrementAndGet();
+        CountDownLatch written = submit(() -> write(event));
+        if (!behind && !await(written, WAIT_MS)) {
+            behind = true;
+        }
+    }
+
+    private void write(ILoggingEvent event) {
+        target.doAppend(event);
+        if (queued.decrementAndGet() == 0) {
+            behind = false;
+            long count = dropped.getAndSet(0);
+            if (count > 0) {
+                target.doAppend(droppedLines(count));
+            }
+        }
+    }
+
+    private static ILoggingEvent droppedLines(long count) {
+        LoggingEvent event = new LoggingEvent();
+        event.setInstant(Instant.now());
+        event.setLoggerName(BackgroundAppender.class.getName());
+        event.setLevel(Level.WARN);
+        event.setMDCPropertyMap(Map.of());
+        event.setMessage(count + " lines were dropped, because the log could not be written in time");
+        return event;
+    }
+
+    private CountDownLatch submit(Runnable task) {
+        CountDownLatch done = new CountDownLatch(1);
+        try {
+            writer.execute(() -> {
+                task.run();
+                done.countDown();
+            });
+        } catch (RejectedExecutionException e) {
+            done.countDown(); // Logging has stopped.
+        }
+        return done;
+    }
+
+    /** Also waits on an interrupted thread, whose line may be the last of the process. */
+    private static boolean await(CountDownLatch done, long ms) {
+        boolean interrupted = Thread.interrupted();
+        try {
+            return done.await(ms, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            interrupted = true;
+            return false;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    @Override
+    public void stop() {
+        super.stop();
+        CountDownLatch stopped = submit(target::stop);
+        writer.shutdown();
+        if (!await(stopped, STOP_WAIT_MS)) {
+            addWarn("the last lines of the log could not be written");
+        }
+    }
+}
