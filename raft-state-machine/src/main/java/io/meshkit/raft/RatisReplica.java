@@ -1,7 +1,9 @@
 package io.meshkit.raft;
 
 import io.meshkit.domain.LogPosition;
+import java.io.IOException;
 import java.util.Map;
+import java.util.function.LongConsumer;
 
 /**
  * A {@link Replica} on Apache Ratis and an ordered store.
@@ -17,6 +19,9 @@ public interface RatisReplica extends Replica {
      * until they are closed, 5 s at most.
      */
     void disconnect(NodeId member);
+
+    /** {@link io.meshkit.storage.OrderedStore#verify} of the live store, and of the file that names it. */
+    void verifyStore(LongConsumer bytesRead) throws IOException;
 
     /** The position of the applied state. */
     LogPosition applied();

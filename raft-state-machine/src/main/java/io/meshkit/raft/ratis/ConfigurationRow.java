@@ -55,7 +55,8 @@ final class ConfigurationRow {
     }
 
     /**
-     * Replaces Ratis's file with the store's row, unless the file is newer and not beyond the store's position.
+     * Replaces Ratis's file with the store's row, unless the file is newer and not beyond the store's position. The
+     * file has no checksum, so it is not trusted where the store or the log has the same information.
      *
      * @param directory Ratis's directory, before Ratis is started
      * @param applied   the store's position
@@ -63,12 +64,19 @@ final class ConfigurationRow {
     static void restore(StoreView store, LogPosition applied, Path directory) throws IOException {
         byte[] row = store.get(AppliedRow.TABLE, KEY);
         if (row == null) {
+            if (applied.index() < 0) {
+                // Nothing has been purged, so the log has every configuration.
+                Files.deleteIfExists(directory.resolve(FILE));
+            }
             return;
         }
-        long stored = LogEntryProto.parseFrom(row).getIndex();
-        long known = inFile(directory).map(LogEntryProto::getIndex).orElse(-1L);
+        LogEntryProto entry = LogEntryProto.parseFrom(row);
+        Optional<LogEntryProto> file = inFile(directory);
+        long stored = entry.getIndex();
+        long known = file.map(LogEntryProto::getIndex).orElse(-1L);
+        boolean differs = known == stored && !file.equals(Optional.of(entry));
         // Beyond the store's position, the log has the entry, or it never reached this member.
-        if (known < stored || known > applied.index()) {
+        if (known < stored || known > applied.index() || differs) {
             LOG.info("the members as of index {} come from the store; Ratis's file had those of {}", stored, known);
             DurableFiles.replace(directory.resolve(FILE), row);
         }

@@ -1,9 +1,11 @@
 package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.Acknowledgement;
+import io.meshkit.raft.health.LogReadFailures;
 import io.meshkit.raft.link.AcknowledgedIndex;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.raft.link.Links;
+import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -17,13 +19,20 @@ import org.jspecify.annotations.Nullable;
 /** Ratis's sender of the log to one follower, without unnecessary work. It is idle while a link replaces it. */
 final class LeanAppender extends GrpcLogAppender {
     private final FollowerLink link;
+    private final LogReadFailures readFailures;
     private final long term;
 
     /** A commit index of this appender's term. One of a later term may cover entries that the follower never had. */
     private volatile long committedInTerm;
 
-    LeanAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower, @Nullable Links links) {
+    LeanAppender(
+            RaftServer.Division server,
+            LeaderState state,
+            FollowerInfo follower,
+            @Nullable Links links,
+            LogReadFailures readFailures) {
         super(server, state, follower);
+        this.readFailures = readFailures;
         link = new FollowerLink(links, this);
         term = server.getInfo().getCurrentTerm();
     }
@@ -56,6 +65,19 @@ final class LeanAppender extends GrpcLogAppender {
         }
         triggerHeartbeat();
         return false;
+    }
+
+    /** A link that cannot read the log ends, and this appender then meets the same failure. */
+    @Override
+    public void run() throws IOException {
+        try {
+            super.run();
+        } catch (RaftLogIOException e) {
+            if (isRunning()) {
+                readFailures.failed();
+            }
+            throw e;
+        }
     }
 
     @Override

@@ -24,6 +24,7 @@ import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.raft.link.FollowerLink;
 import io.meshkit.raft.reads.ReadBarrier;
 import io.meshkit.raft.writes.Proposer;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.StorageException;
@@ -387,8 +388,15 @@ public final class QuorumReplica implements RatisReplica {
         try {
             core.live().checkpoint(directory);
         } catch (StorageException e) {
+            CorruptionException.in(e).ifPresent(parts.fatal()::corrupted);
             throw new IOException("the checkpoint could not be written to " + directory, e);
         }
+    }
+
+    @Override
+    public void verifyStore(LongConsumer bytesRead) throws IOException {
+        new StoreDirectories(config.storeDirectory()).requireLive();
+        core.live().verify(bytesRead);
     }
 
     @Override

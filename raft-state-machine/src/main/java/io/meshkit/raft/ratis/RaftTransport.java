@@ -1,6 +1,7 @@
 package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.health.LogReadFailures;
 import io.meshkit.raft.link.Links;
 import java.util.concurrent.Executor;
 import java.util.function.Function;
@@ -26,6 +27,7 @@ final class RaftTransport extends GrpcFactory {
     private final GrpcServicesImpl.Builder services = GrpcServicesImpl.newBuilder();
     private final RaftPort port;
     private final CommitSpreader spreader;
+    private final LogReadFailures readFailures;
     private final Function<RaftServer, FollowerAppends> appends;
     private @Nullable Links links;
 
@@ -35,11 +37,13 @@ final class RaftTransport extends GrpcFactory {
             TermVoteGuard guard,
             CommitSpreader spreader,
             LogEvidence evidence,
+            LogReadFailures readFailures,
             LogThread logThread,
             Executor executor) {
         super(new Parameters());
         this.port = port;
         this.spreader = spreader;
+        this.readFailures = readFailures;
         this.appends = server -> new FollowerAppends(server, RatisSettings.groupId(config), guard, evidence, logThread);
         if (config.tls().isPresent()) {
             GrpcTlsConfig tls = RatisSettings.mutualTls(config.tls().get());
@@ -65,7 +69,7 @@ final class RaftTransport extends GrpcFactory {
 
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
-        LeanAppender appender = new LeanAppender(server, state, follower, links);
+        LeanAppender appender = new LeanAppender(server, state, follower, links, readFailures);
         spreader.add(appender);
         return appender;
     }

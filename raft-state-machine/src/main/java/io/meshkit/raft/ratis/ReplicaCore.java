@@ -11,6 +11,7 @@ import io.meshkit.raft.RevocationCheck;
 import io.meshkit.raft.StartupException;
 import io.meshkit.raft.election.LeaderStreams;
 import io.meshkit.raft.health.DiskMonitor;
+import io.meshkit.raft.health.LogReadFailures;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.StaleDirectoryCheck;
 import io.meshkit.raft.identity.VoteGate;
@@ -140,7 +141,8 @@ record ReplicaCore(
         LogEvidence evidence = new LogEvidence(standing, progress, spreader);
         LogThread logThread = new LogThread(config.self());
         opened.push(logThread);
-        RaftTransport transport = new RaftTransport(config, port, guard, spreader, evidence, logThread, executor);
+        RaftTransport transport = new RaftTransport(
+                config, port, guard, spreader, evidence, new LogReadFailures(config, parts.fatal()), logThread, executor);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RatisSettings.peerId(config.self()))
                 .setGroup(RatisSettings.group(config.withJoining(config.joining() || data.isReturning())))

@@ -15,6 +15,7 @@ import io.meshkit.raft.health.DiskMonitor;
 import io.meshkit.raft.identity.DataDirectory;
 import io.meshkit.raft.identity.VoteGate;
 import io.meshkit.raft.log.FailedEntries;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.WriteBatch;
@@ -316,12 +317,15 @@ final class ReplicaStateMachine extends BaseStateMachine {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
-                        SnapshotInstaller.Fetched fetched =
-                                installer.fetch(leader, progress.applied(), firstInLog.getIndex());
+                        SnapshotInstaller.Fetched fetched = installer.fetch(
+                                SnapshotInstaller.sources(leader, membership.get(), config),
+                                progress.applied(),
+                                firstInLog.getIndex());
                         pendingInstall = new PendingInstall(fetched, firstInLog);
                         return termIndex(fetched.position());
                     } catch (IOException | RuntimeException e) {
-                        LOG.warn("could not fetch a checkpoint from {}; will retry", leader, e);
+                        CorruptionException.in(e).ifPresent(parts.fatal()::corrupted);
+                        LOG.warn("could not fetch a checkpoint; will retry", e);
                         throw new CompletionException(e);
                     }
                 },

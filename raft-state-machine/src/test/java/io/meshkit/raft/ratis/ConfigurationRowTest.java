@@ -72,6 +72,21 @@ class ConfigurationRowTest {
     }
 
     @Test
+    void fileWithOtherMembersAtTheSameIndex_isReplaced() throws IOException {
+        apply(7, 3);
+        write(configuration(7, 2));
+        restore(9);
+        assertThat(read()).isEqualTo(configuration(7, 3));
+    }
+
+    @Test
+    void storeThatHasAppliedNothing_leavesTheMembersToTheLog() throws IOException {
+        write(configuration(0, 2));
+        restore(-1);
+        assertThat(file()).doesNotExist();
+    }
+
+    @Test
     void announcedButNotApplied_isNoMember() throws IOException {
         apply(7, 3);
         row.announced(20, members(5));

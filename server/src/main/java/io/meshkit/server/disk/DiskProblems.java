@@ -45,11 +45,15 @@ public final class DiskProblems {
         reports.remove(new Key(member, kind));
     }
 
-    /** The problems that have not expired, ordered by member and kind. */
+    /** The problems that have not expired, ordered by member and kind. Corruption hides a member's other problems. */
     public synchronized List<DiskProblem> current() {
         long now = nanoTime.getAsLong();
         reports.values().removeIf(report -> now - report.nanos() >= TimeUnit.MILLISECONDS.toNanos(EXPIRY_MS));
-        return reports.values().stream().map(Report::problem).toList();
+        return reports.values().stream()
+                .map(Report::problem)
+                .filter(problem -> problem.getKind() == DiskProblem.Kind.CORRUPTION
+                        || !reports.containsKey(new Key(problem.getNode(), DiskProblem.Kind.CORRUPTION)))
+                .toList();
     }
 
     private static String series(DiskProblem problem) {

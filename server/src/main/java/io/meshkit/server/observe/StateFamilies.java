@@ -47,6 +47,15 @@ final class StateFamilies {
             gauge("meshkit_disk_problem", "1 while the node knows that a member's disk is slow, stalled or corrupted.")
                     .by("member", "kind", "path"),
             gauge(
+                    "meshkit_disk_last_repair_timestamp_seconds",
+                    "When the node last set corrupted data aside; 0 if it never has."),
+            gauge(
+                    "meshkit_scrub_last_success_timestamp_seconds",
+                    "When the last scrub ended that found no damage; 0 if none has."),
+            counter("meshkit_scrub_read_bytes_total", "Bytes of the store and the log that scrubs have read."),
+            counter("meshkit_hash_checks_total", "Comparisons of the node's content hash with the other members'.")
+                    .by("result"),
+            gauge(
                     "meshkit_clock_offset_seconds",
                     "How far the system clock is ahead of the time that the node uses; 0 while the node follows it."),
             gauge("meshkit_log_time_ahead_seconds", "How far log time is ahead of the time that the node uses."),

@@ -39,12 +39,14 @@ final class DiskProblemsTest {
     }
 
     @Test
-    void clear_removesOnlyThatKind() {
+    void corruption_hidesOtherKindsUntilCleared() {
         problems.report(CORRUPTION);
-        problems.report(CORRUPTION.toBuilder().setKind(DiskProblem.Kind.SLOW).build());
-
-        problems.clear("node-2", DiskProblem.Kind.SLOW);
-
+        DiskProblem slow = CORRUPTION.toBuilder().setKind(DiskProblem.Kind.SLOW).build();
+        problems.report(slow);
         assertThat(problems.current()).containsExactly(CORRUPTION);
+
+        problems.clear("node-2", DiskProblem.Kind.CORRUPTION);
+
+        assertThat(problems.current()).containsExactly(slow);
     }
 }

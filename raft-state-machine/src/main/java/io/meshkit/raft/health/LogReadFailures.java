@@ -1,0 +1,46 @@
+package io.meshkit.raft.health;
+
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.log.LogVerifier;
+import io.meshkit.storage.CorruptionException;
+import java.io.IOException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies the log when the leader could not read it for a follower. Ratis would only try again for ever, and does not
+ * name the damaged file. Thread-safe.
+ */
+public final class LogReadFailures {
+    private static final Logger LOG = LoggerFactory.getLogger(LogReadFailures.class);
+
+    private final ReplicaConfig config;
+    private final FatalHandler fatal;
+    private final AtomicBoolean verifying = new AtomicBoolean();
+
+    public LogReadFailures(ReplicaConfig config, FatalHandler fatal) {
+        this.config = config;
+        this.fatal = fatal;
+    }
+
+    /** Starts a verification in the background, unless one is running. */
+    public void failed() {
+        if (verifying.compareAndSet(false, true)) {
+            Thread.ofPlatform().name("log-verifier-" + config.self()).daemon().start(this::verify);
+        }
+    }
+
+    private void verify() {
+        try {
+            LogVerifier.verify(config, bytes -> {});
+        } catch (CorruptionException e) {
+            fatal.corrupted(e);
+        } catch (IOException e) {
+            LOG.warn("failed to verify the Raft log", e);
+        } finally {
+            verifying.set(false);
+        }
+    }
+}
