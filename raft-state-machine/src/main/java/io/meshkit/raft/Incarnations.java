@@ -1,6 +1,7 @@
 package io.meshkit.raft;
 
-import io.meshkit.storage.DurableFiles;
+import io.meshkit.raft.identity.StartsFile;
+import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,8 +15,8 @@ import java.util.stream.Collectors;
  * <p>A restored old copy of a directory looks complete, but lacks what the member has acknowledged since. It also
  * lacks the starts since then, which other members remember.
  *
- * @param absentSince log index of the configuration without this member after which the directory was begun anew; 0 if
- *                    it was created when the member was new
+ * @param absentSince log index of the configuration without this member after which the directory was begun anew, or
+ *                    at which a recovery created it; 0 if it was created when the member was new
  * @param count       number of all starts
  * @param ids         random ids of the latest starts, oldest first
  */
@@ -49,29 +50,31 @@ public record Incarnations(long absentSince, long count, List<Long> ids) {
         return number <= count && (position < 0 || ids.get((int) position) == id);
     }
 
-    /** Reads the directory's starts; none if it has no such file because an earlier version created it. */
+    /**
+     * Reads the directory's starts; none if it has no such file because an earlier version created it.
+     *
+     * @throws CorruptionException if the file is damaged
+     */
     public static Incarnations read(Path directory) throws IOException {
         Path file = directory.resolve(FILE);
         if (!Files.exists(file)) {
             return none(0);
         }
         try {
-            String[] fields = Files.readString(file).strip().split(" ", -1);
+            String[] fields = String.join("\n", StartsFile.read(file)).split(" ", -1);
             List<Long> ids = new ArrayList<>();
             for (int i = 2; i < fields.length; i++) {
                 ids.add(Long.parseUnsignedLong(fields[i], 16));
             }
             return new Incarnations(Long.parseLong(fields[0]), Long.parseLong(fields[1]), ids);
         } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-            throw new IOException(file + " is damaged", e);
+            throw new CorruptionException(file, "it cannot be parsed", e);
         }
     }
 
     /** Writes the starts, durably. */
     public void write(Path directory) throws IOException {
-        DurableFiles.replace(
-                directory.resolve(FILE),
-                absentSince + " " + count
-                        + ids.stream().map(id -> " " + Long.toHexString(id)).collect(Collectors.joining()) + "\n");
+        String hexIds = ids.stream().map(id -> " " + Long.toHexString(id)).collect(Collectors.joining());
+        StartsFile.write(directory.resolve(FILE), List.of(absentSince + " " + count + hexIds));
     }
 }

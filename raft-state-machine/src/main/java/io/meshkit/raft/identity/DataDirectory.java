@@ -287,7 +287,7 @@ public final class DataDirectory implements AutoCloseable {
         return properties;
     }
 
-    private static FileChannel lock(Path directory) throws StartupException, IOException {
+    static FileChannel lock(Path directory) throws StartupException, IOException {
         FileChannel channel =
                 FileChannel.open(directory.resolve(LOCK_FILE), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         FileLock lock = null;

@@ -1,5 +1,7 @@
 package io.meshkit.raft.identity;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
@@ -10,11 +12,15 @@ import io.meshkit.raft.PeerRpc;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Announces this start to each other member until it has answered, and again from time to time. The others remember
@@ -25,6 +31,7 @@ import java.util.function.Supplier;
  * <p>Thread: {@link #sweep} the sweeper's; answers come on any.
  */
 final class IncarnationAnnouncer {
+    private static final Logger LOG = LoggerFactory.getLogger(IncarnationAnnouncer.class);
     private static final long TIMEOUT_MS = 1_000;
 
     /** Interval between checks while the vote gate is closed; {@link #LOOK_OPEN_MS} applies once it is open. */
@@ -43,6 +50,7 @@ final class IncarnationAnnouncer {
     private final BiConsumer<NodeId, Acknowledgement> onAcknowledged;
     private final BiConsumer<NodeId, String> onObjection;
     private final Map<NodeId, Long> notifiedNanos = new ConcurrentHashMap<>();
+    private final Map<NodeId, String> refusals = new ConcurrentHashMap<>();
 
     /** The latest announcement to each member; completes with whether the member accepts the directory. */
     private final Map<NodeId, CompletableFuture<Boolean>> asked = new HashMap<>();
@@ -84,7 +92,10 @@ final class IncarnationAnnouncer {
                     id,
                     peers.greet(id, starts, TIMEOUT_MS)
                             .thenApply(reply -> accepts(id, nowNanos, reply))
-                            .exceptionally(failure -> false));
+                            .exceptionally(failure -> {
+                                noteRefusal(id, failure);
+                                return false;
+                            }));
         }
         CompletableFuture<Void> all = CompletableFuture.allOf(asked.values().toArray(CompletableFuture<?>[]::new));
         for (NodeId id : due) {
@@ -105,7 +116,23 @@ final class IncarnationAnnouncer {
         return notified == null || nowNanos - notified >= TimeUnit.MILLISECONDS.toNanos(AGAIN_MS);
     }
 
+    /** Why another member refuses this node for good, with what to do about it; empty if none does. */
+    Optional<String> refusal() {
+        return refusals.values().stream().sorted().findFirst();
+    }
+
+    private void noteRefusal(NodeId member, Throwable failure) {
+        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        if (cause instanceof RegistryException refused && refused.code() == ErrorCode.FORBIDDEN) {
+            String text = refused.detail().getMessage() + "; " + refused.detail().getHint();
+            if (refusals.put(member, text) == null) {
+                LOG.error("{} refuses this node: {}", member, text);
+            }
+        }
+    }
+
     private boolean accepts(NodeId member, long askedNanos, GreetingReply reply) {
+        refusals.remove(member);
         notifiedNanos.put(member, askedNanos);
         reply.objection().ifPresent(why -> onObjection.accept(member, why));
         onAcknowledged.accept(member, reply.acknowledged());

@@ -2,10 +2,12 @@ package io.meshkit.raft.identity;
 
 import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.NodeId;
-import io.meshkit.storage.DurableFiles;
+import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -23,14 +25,18 @@ final class KnownIncarnations {
     private final Path file;
     private final Map<NodeId, Last> lasts = new TreeMap<>((a, b) -> a.value().compareTo(b.value()));
 
+    /** The file is written at least once after each start, because an earlier release leaves it without a checksum. */
+    private boolean isWritten;
+
     private KnownIncarnations(Path file) {
         this.file = file;
     }
 
+    /** @throws CorruptionException if the file is damaged */
     static KnownIncarnations read(Path directory) throws IOException {
         KnownIncarnations known = new KnownIncarnations(directory.resolve(FILE));
         if (Files.exists(known.file)) {
-            for (String line : Files.readAllLines(known.file)) {
+            for (String line : StartsFile.read(known.file)) {
                 String[] fields = line.split(" ", -1);
                 try {
                     known.lasts.put(
@@ -40,7 +46,7 @@ final class KnownIncarnations {
                                     Long.parseLong(fields[2]),
                                     Long.parseUnsignedLong(fields[3], 16)));
                 } catch (IllegalArgumentException | ArrayIndexOutOfBoundsException e) {
-                    throw new IOException(known.file + " is damaged", e);
+                    throw new CorruptionException(known.file, "it cannot be parsed", e);
                 }
             }
         }
@@ -56,8 +62,8 @@ final class KnownIncarnations {
         Last last = lasts.get(member);
         if (last != null) {
             if (starts.absentSince() < last.absentSince()) {
-                return Optional.of(
-                        "its data were given up when it came back into the quorum at log index " + last.absentSince());
+                return Optional.of("its data are from before log index " + last.absentSince()
+                        + ", at which it rejoined the quorum or the quorum was recovered");
             }
             if (starts.absentSince() == last.absentSince() && !starts.had(last.number(), last.id())) {
                 return Optional.of(
@@ -68,7 +74,7 @@ final class KnownIncarnations {
         if (starts.count() > 0) {
             Last newest =
                     new Last(starts.absentSince(), starts.count(), starts.ids().getLast());
-            if (!newest.equals(last)) {
+            if (!newest.equals(last) || !isWritten) {
                 lasts.put(member, newest);
                 write();
             }
@@ -76,16 +82,17 @@ final class KnownIncarnations {
         return Optional.empty();
     }
 
+    /** Records that the members began anew at the log index, so that their directories from before it are refused. */
+    synchronized void beganAt(long index, List<NodeId> members) throws IOException {
+        members.forEach(member -> lasts.put(member, new Last(index, 0, 0)));
+        write();
+    }
+
     private void write() throws IOException {
-        StringBuilder lines = new StringBuilder();
-        lasts.forEach((member, last) -> lines.append(member)
-                .append(' ')
-                .append(last.absentSince())
-                .append(' ')
-                .append(last.number())
-                .append(' ')
-                .append(Long.toHexString(last.id()))
-                .append('\n'));
-        DurableFiles.replace(file, lines.toString());
+        List<String> lines = new ArrayList<>();
+        lasts.forEach((member, last) ->
+                lines.add(member + " " + last.absentSince() + " " + last.number() + " " + Long.toHexString(last.id())));
+        StartsFile.write(file, lines);
+        isWritten = true;
     }
 }

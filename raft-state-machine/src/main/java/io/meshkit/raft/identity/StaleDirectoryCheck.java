@@ -37,6 +37,7 @@ public final class StaleDirectoryCheck {
     private final Incarnations starts;
     private final Set<NodeId> objectedTo = ConcurrentHashMap.newKeySet();
     private final MembersWithoutData withoutData = new MembersWithoutData(System::nanoTime);
+    private volatile Supplier<Optional<String>> refusal = Optional::empty;
 
     /** Records this start in the data directory. */
     public StaleDirectoryCheck(DataDirectory data, VoteGate gate, Progress progress, FatalHandler fatal)
@@ -67,8 +68,10 @@ public final class StaleDirectoryCheck {
             PeerRpc peers,
             Supplier<Membership> membership,
             BiConsumer<NodeId, Acknowledgement> onAcknowledged) {
-        return new IncarnationAnnouncer(
-                self, starts, gate, peers, membership, onAcknowledged, (by, why) -> stale(by, why, false))::sweep;
+        IncarnationAnnouncer announcer = new IncarnationAnnouncer(
+                self, starts, gate, peers, membership, onAcknowledged, (by, why) -> stale(by, why, false));
+        refusal = announcer::refusal;
+        return announcer::sweep;
     }
 
     /** The objection of {@link io.meshkit.raft.Replica#greeted}. */
@@ -165,6 +168,10 @@ public final class StaleDirectoryCheck {
     }
 
     public Optional<String> trouble() {
+        Optional<String> refused = refusal.get();
+        if (refused.isPresent()) {
+            return refused;
+        }
         if (gate.isReturning()) {
             return Optional.of(
                     "it lost its data and is rejoining the quorum; this completes automatically when a majority of the"

@@ -2,6 +2,8 @@ package io.meshkit.raft.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
 import io.meshkit.raft.Acknowledgement;
 import io.meshkit.raft.GreetingReply;
 import io.meshkit.raft.Incarnations;
@@ -76,6 +78,25 @@ class IncarnationAnnouncerTest {
         assertThat(gate.isOpen()).isFalse();
         slowReply.completeExceptionally(new IOException("no answer"));
         assertThat(gate.isOpen()).isTrue();
+    }
+
+    @Test
+    void refusal_isReportedUntilThatMemberAccepts_andOtherFailuresAreNot() {
+        Map<NodeId, CompletableFuture<GreetingReply>> replies = new HashMap<>(Map.of(QUICK, ACCEPTS, SLOW, slowReply));
+        IncarnationAnnouncer announcer = announcer(replies);
+        announcer.sweep(0);
+        slowReply.completeExceptionally(RegistryException.of(ErrorCode.NO_LEADER, "connection refused", "retry"));
+        assertThat(announcer.refusal()).isEmpty();
+
+        replies.put(
+                SLOW,
+                CompletableFuture.failedFuture(RegistryException.of(ErrorCode.FORBIDDEN, "a former member", "stop it")));
+        announcer.sweep(TimeUnit.SECONDS.toNanos(5));
+        assertThat(announcer.refusal()).contains("a former member; stop it");
+
+        replies.put(SLOW, ACCEPTS);
+        announcer.sweep(TimeUnit.SECONDS.toNanos(10));
+        assertThat(announcer.refusal()).isEmpty();
     }
 
     private record Replies(Map<NodeId, CompletableFuture<GreetingReply>> replies) implements PeerRpc {

@@ -26,12 +26,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Whether a node's certificate is still accepted, by the state that this node has applied: TLS does not know of removed
  * members and revocations. Results are cached until a member or a revocation changes. Thread: any number.
  */
 public final class MemberRevocationCheck implements ApplyListener, RevocationCheck {
+    static final String FORMER_HINT =
+            "stop that node, and replace its directory with the one that omnirelay quorum recover wrote for it";
+
+    private static final Logger LOG = LoggerFactory.getLogger(MemberRevocationCheck.class);
     private static final int KEPT_MAX = 1_000;
 
     /** How to treat a node that shows a certificate. */
@@ -39,8 +45,15 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
         GOOD,
         /** It was a member, and must be able to learn that it was removed. */
         REMOVED,
+        /** It is a member of the lost quorum that this one was recovered from, and must be able to learn that. */
+        FORMER,
         /** The certificate was revoked. */
-        REVOKED
+        REVOKED;
+
+        /** Whether this node opens connections to its node port. */
+        boolean mayBeCalled() {
+            return this == GOOD || this == REMOVED;
+        }
     }
 
     private record Verdict(Standing standing, long version) {}
@@ -114,6 +127,7 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
         return switch (of(shown)) {
             case GOOD -> Optional.empty();
             case REMOVED -> Optional.of(name(shown) + " was removed from the quorum");
+            case FORMER -> Optional.of(name(shown) + " is a member of the former quorum, from before the recovery");
             case REVOKED -> Optional.of("the certificate of " + name(shown) + " was revoked");
         };
     }
@@ -145,7 +159,9 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
         if (verdicts.size() >= KEPT_MAX) {
             verdicts.clear();
         }
-        verdicts.put(certificate, new Verdict(found, now));
+        if (verdicts.put(certificate, new Verdict(found, now)) == null && found == Standing.FORMER) {
+            LOG.warn("refusing {}, a member of the former quorum; {}", name(certificate), FORMER_HINT);
+        }
         return found;
     }
 
@@ -155,8 +171,7 @@ public final class MemberRevocationCheck implements ApplyListener, RevocationChe
         try (StoreSnapshot view = source.snapshot()) {
             if (node.isPresent()
                     && certificate.getNotBefore().toInstant().toEpochMilli() < FormerMembers.certificatesFromMs(view)) {
-                // It belongs to a member of the lost quorum that this one was recovered from.
-                return Standing.REVOKED;
+                return Standing.FORMER;
             }
             WorkloadCertificate issued = CERTIFICATE.get(view, CERTIFICATE.ref(serial));
             if (issued == null && node.isPresent() && FirstCertificates.isOne(certificate)) {

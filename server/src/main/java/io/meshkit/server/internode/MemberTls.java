@@ -114,7 +114,7 @@ public final class MemberTls implements TlsWatcher.Target {
     public Set<NodeId> cutOff() {
         Set<X509Certificate> out = new HashSet<>(toRaftPorts.cut(shown -> standing.of(shown) != Standing.GOOD));
         // Removed nodes are still served on the node port, where they learn that they were removed.
-        out.addAll(toNodePorts.cut(shown -> standing.of(shown) == Standing.REVOKED));
+        out.addAll(toNodePorts.cut(shown -> !standing.of(shown).mayBeCalled()));
         return out.stream()
                 .map(standing::node)
                 .flatMap(Optional::stream)

@@ -54,6 +54,7 @@ final class MemberTrust extends X509ExtendedTrustManager {
         if (!expected.test(id)) {
             throw new CertificateException("the certificate is of " + id + ", which is not expected here");
         }
+        // A former member may connect, so that NodeGate can tell it why its calls are refused.
         if (standing.of(chain[0]) == Standing.REVOKED) {
             throw new CertificateException("the certificate of " + id + " was revoked");
         }
@@ -69,6 +70,9 @@ final class MemberTrust extends X509ExtendedTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
         authority.checkServerTrusted(chain, authType);
         checkMember(chain);
+        if (!standing.of(chain[0]).mayBeCalled()) {
+            throw new CertificateException(standing.objection(chain[0]).orElse("the certificate is refused"));
+        }
     }
 
     @Override

@@ -14,6 +14,7 @@ import io.meshkit.domain.query.MemberRows;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.server.access.Spiffe;
+import io.meshkit.server.internode.MemberRevocationCheck.Standing;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.v1.QuorumMemberRecord.State;
 import io.omnirelay.transport.Errors;
@@ -24,7 +25,8 @@ import java.util.Set;
 
 /**
  * Decides which node may call what. A certificate that members trust says which node it is, not that it is a member: it
- * may be about to join, or may have been removed. A revoked certificate gives no access.
+ * may be about to join, or may have been removed. A revoked certificate gives no access, nor does one from before a
+ * recovery.
  *
  * <p>Calls about terms and members are open to all nodes: a member whose log lags may not know a newer member yet,
  * which may lead and need its answer. So are the calls by which a member that has lost its data comes back. Calls that
@@ -41,10 +43,12 @@ final class NodeGate implements ServerInterceptor {
     /** Open to removed nodes, too: it notifies them that they were removed. */
     private static final String MEMBERS = "meshkit.internal.v1.MemberNodeService/Members";
 
+    private static final String GREET = "meshkit.internal.v1.MemberNodeService/Greet";
     private static final Set<String> OPEN = Set.of(
             MEMBERS,
-            "meshkit.internal.v1.MemberNodeService/Greet",
+            GREET,
             "meshkit.internal.v1.MemberNodeService/Return",
+            "meshkit.internal.v1.RepairNodeService/ReportDamage",
             "meshkit.internal.v1.NodeService/CurrentTerm",
             "meshkit.internal.v1.NodeService/ReadIndex",
             "meshkit.internal.v1.NodeService/Status");
@@ -67,6 +71,9 @@ final class NodeGate implements ServerInterceptor {
                 Spiffe.certificateOfPeer(call.getAttributes().get(Grpc.TRANSPORT_ATTR_SSL_SESSION), clock.instant());
         Optional<NodeId> caller = shown.flatMap(standing::node);
         String method = call.getMethodDescriptor().getFullMethodName();
+        if (shown.isPresent() && standing.of(shown.get()) == Standing.FORMER) {
+            return Errors.refuse(call, formerMember(method));
+        }
         if (caller.isEmpty() || !may(caller.get(), shown.get(), method)) {
             // NO_LEADER, because nothing was done, and the node's client may try another node.
             return Errors.refuse(
@@ -85,6 +92,15 @@ final class NodeGate implements ServerInterceptor {
                 ErrorCode.NO_LEADER,
                 caller + " is no member of this quorum, or its certificate was revoked",
                 "add it: omnirelay quorum members add");
+    }
+
+    /** The caller reports a FORBIDDEN greeting in its log and status. Other errors may reach a client, which retries. */
+    private static RegistryException formerMember(String method) {
+        return RegistryException.of(
+                method.equals(GREET) ? ErrorCode.FORBIDDEN : ErrorCode.NO_LEADER,
+                "this node is a member of the former quorum: the quorum was recovered, and refuses the certificates"
+                        + " from before the recovery",
+                MemberRevocationCheck.FORMER_HINT);
     }
 
     /** Checks again with each part, because a transfer takes minutes. */
@@ -111,7 +127,7 @@ final class NodeGate implements ServerInterceptor {
         return switch (standing.of(shown)) {
             case GOOD -> mayIfGood(caller, method);
             case REMOVED -> method.equals(MEMBERS);
-            case REVOKED -> false;
+            case FORMER, REVOKED -> false;
         };
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
+import com.google.protobuf.util.Timestamps;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.server.verbs.FakeReplica;
@@ -16,7 +17,10 @@ import io.meshkit.v1.MutationOptions;
 import io.meshkit.v1.NoteMemberRequest;
 import io.meshkit.v1.QuorumMemberRecord;
 import io.meshkit.v1.QuorumMemberRecord.State;
+import io.meshkit.v1.RecoverBegin;
+import io.meshkit.v1.RecoverRequest;
 import io.meshkit.v1.RevokeCertificatesRequest;
+import java.time.Instant;
 
 /** What a replica's state says of members and their certificates. */
 public final class MemberRecords {
@@ -70,6 +74,16 @@ public final class MemberRecords {
     /** Every certificate that the node has now. */
     void revokeAll(String node) {
         apply(RevokeCertificatesRequest.newBuilder().setSpiffeId(prefix + node).build());
+    }
+
+    /** The quorum was recovered, and its members' certificates begin at that time. */
+    void recovered(Instant certificatesFrom) {
+        replica.raiseToNewestFeatureLevel();
+        RecoverBegin.Builder begin =
+                RecoverBegin.newBuilder().setCertificatesFrom(Timestamps.fromMillis(certificatesFrom.toEpochMilli()));
+        apply(Commands.ofSystem(RecoverRequest.newBuilder().setBegin(begin).build(), "root"));
+        apply(Commands.ofSystem(
+                RecoverRequest.newBuilder().setShardsAfter(ByteString.EMPTY).build(), "root"));
     }
 
     public void note(String node, State state) {

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import com.codahale.metrics.Counter;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.MemberNodeServiceGrpc.MemberNodeServiceImplBase;
+import io.meshkit.raft.Incarnations;
 import io.meshkit.raft.NodeId;
 import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.disk.DiskGate;
@@ -53,6 +55,8 @@ class RevokedNodeTest {
     private final ExecutorService executor = Executors.newVirtualThreadPerTaskExecutor();
     private MemberRecords atServer;
     private MemberRecords atClient;
+    private MemberRevocationCheck serverStanding;
+    private MemberRevocationCheck clientStanding;
     private MemberTls clientTls;
     private MemberChannels channels;
     private GrpcPeerRpc calls;
@@ -70,16 +74,17 @@ class RevokedNodeTest {
             records.joined("node-1", SERIALS.get(0));
             records.joined("node-2", SERIALS.get(1));
         }
-        MemberRevocationCheck standing = standing(prefix, ofServer);
+        serverStanding = standing(prefix, ofServer);
+        clientStanding = standing(prefix, ofClient);
         server = NodePorts.open(
                 configs.get(0),
-                MemberTls.open(configs.get(0), standing),
-                standing,
+                MemberTls.open(configs.get(0), serverStanding),
+                serverStanding,
                 ofServer,
                 new DiskGate("node-1", () -> 1_000, new Counter()),
-                List.of(),
+                List.of(new MemberNodeServiceImplBase() {}),
                 executor);
-        clientTls = MemberTls.open(configs.get(1), standing(prefix, ofClient));
+        clientTls = MemberTls.open(configs.get(1), clientStanding);
         channels = MemberChannels.open(new MemberDirectory(configs.get(1)), clientTls, executor);
         calls = new GrpcPeerRpc(channels);
         get(calls.currentTerm(SERVER, 10_000));
@@ -157,6 +162,31 @@ class RevokedNodeTest {
         atServer.note("node-2", State.REMOVED);
 
         assertThat(refusal()).hasMessageContaining("node-2 is no member of this quorum");
+    }
+
+    @Test
+    void inbound_formerMember_isToldWhyItIsRefused_onANewConnection() {
+        atServer.recovered(Instant.now());
+        serverStanding.replaced(0);
+        channels.disconnect(SERVER);
+
+        assertThat(refusal().code()).isEqualTo(ErrorCode.NO_LEADER);
+        ExecutionException failure = catchThrowableOfType(
+                ExecutionException.class, () -> get(calls.greet(SERVER, Incarnations.none(0), 10_000)));
+        RegistryException greeting = (RegistryException) failure.getCause();
+        assertThat(greeting.code()).isEqualTo(ErrorCode.FORBIDDEN);
+        assertThat(greeting).hasMessageContaining("a member of the former quorum");
+    }
+
+    @Test
+    void outbound_formerMember_isNeverCalled() {
+        atClient.recovered(Instant.now());
+        clientStanding.replaced(0);
+
+        assertThat(clientTls.cutOff()).containsExactly(SERVER);
+
+        channels.disconnect(SERVER);
+        assertThat(refusal().code().retryable()).isTrue();
     }
 
     @Test

@@ -1,0 +1,207 @@
+package io.meshkit.raft.identity;
+
+import io.meshkit.raft.Incarnations;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.StartupException;
+import io.meshkit.storage.CorruptionException;
+import io.meshkit.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the data of a recovered quorum apart from those of the quorum before it. Not public API.
+ *
+ * <p>Both quorums have the same cluster id, member names and file names, so unpacking one data directory over the other
+ * leaves a mixture. A recovery therefore lists the files that it has written ({@link RecoveryManifest}). The first start
+ * verifies them, sets all other data aside, and renames the list to {@code recovered-at-INDEX}. No other recovery uses
+ * that name, so the file stays when something is copied over the directory later, and reveals it.
+ */
+public final class RecoveredDirectory {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveredDirectory.class);
+
+    private static final String MARKER_PREFIX = "recovered-at-";
+    private static final Pattern MARKER = Pattern.compile(MARKER_PREFIX + "(\\d{1,18})");
+
+    /** A replica's entries in the data directory. Others may be the operator's, and are left alone. */
+    private static final Pattern DATA = Pattern.compile(
+            "identity|starts|known-starts|raft|db|applying|corrupted|skip-entry-\\d+|" + MARKER.pattern());
+
+    private static final String HINT = "move the directory away. If the recovered quorum is serving, start this node"
+            + " with an empty one, and it copies the data from the other members. Otherwise unpack this node's recovered"
+            + " files again";
+
+    private RecoveredDirectory() {}
+
+    /**
+     * Completes a directory that a recovery has written.
+     *
+     * @param index the log index at which the recovered quorum begins; above every index of the former quorum
+     */
+    public static void seal(ReplicaConfig config, long index, Collection<NodeId> members) throws IOException {
+        Path directory = config.directory();
+        // To the members, every directory from before this index is an old copy, and none from after it is.
+        Incarnations.none(index).write(directory);
+        KnownIncarnations.read(directory)
+                .beganAt(index, members.stream().filter(id -> !id.equals(config.self())).toList());
+        RecoveryManifest.of(index, directory, dataFiles(directory)).write(directory);
+    }
+
+    /**
+     * Called before anything else reads the directory. At the first start after a recovery, moves what the former member
+     * has left to {@code before-recovery-INDEX}. After a crash, the next start continues.
+     *
+     * @throws StartupException if the directory is a mixture that cannot be separated; then nothing has changed
+     */
+    public static void prepare(ReplicaConfig config) throws StartupException {
+        Path directory = config.directory();
+        try {
+            if (!RecoveryManifest.isIn(directory) && markers(directory).isEmpty()) {
+                return;
+            }
+            try (FileChannel lock = DataDirectory.lock(directory)) {
+                if (RecoveryManifest.isIn(directory)) {
+                    setLeftoversAside(directory);
+                } else if (DataDirectory.isNew(config)) {
+                    // The data that the markers describe are gone.
+                    for (long index : markers(directory)) {
+                        Files.delete(directory.resolve(MARKER_PREFIX + index));
+                    }
+                } else if (hasFormerStarts(directory)) {
+                    throw new StartupException(mixture(directory) + ": the former ones were copied over it", HINT);
+                }
+            }
+        } catch (IOException e) {
+            throw new StartupException(
+                    "the recovered files in " + directory + " cannot be used: " + e,
+                    "check the disk and the directory's owner",
+                    e);
+        }
+    }
+
+    /**
+     * For tools that read a directory without changing it.
+     *
+     * @throws StartupException if it is a mixture
+     */
+    public static void requireUnmixed(Path directory) throws StartupException, IOException {
+        if (RecoveryManifest.isIn(directory)
+                ? !leftovers(directory, verifiedManifest(directory)).isEmpty()
+                : hasFormerStarts(directory)) {
+            throw new StartupException(mixture(directory), "recover from another member's directory or from a backup");
+        }
+    }
+
+    private static String mixture(Path directory) {
+        return "the data directory " + directory + " mixes files from before and after a recovery";
+    }
+
+    private static void setLeftoversAside(Path directory) throws StartupException, IOException {
+        RecoveryManifest manifest = verifiedManifest(directory);
+        List<Path> leftovers = leftovers(directory, manifest);
+        boolean hasLog =
+                leftovers.stream().anyMatch(file -> file.getFileName().toString().startsWith("log_"));
+        if (hasLog && markers(directory).stream().anyMatch(index -> index >= manifest.index())) {
+            // If a majority went back to these files, the quorum would lose writes and repeat fencing tokens.
+            throw new StartupException(
+                    "the files of a recovery were unpacked over newer data in " + directory
+                            + ": this node has already run since that recovery",
+                    "move the directory away and start this node with an empty one, so that it copies the data from"
+                            + " the other members. If a majority was overwritten, recover the quorum again");
+        }
+        Path aside = directory.resolve("before-recovery-" + manifest.index());
+        for (int attempt = 2; Files.exists(aside); attempt++) {
+            aside = directory.resolve("before-recovery-" + manifest.index() + "-" + attempt);
+        }
+        for (Path file : leftovers) {
+            move(file, aside.resolve(directory.relativize(file)));
+        }
+        if (!leftovers.isEmpty()) {
+            DurableFiles.syncTree(aside);
+            LOG.warn(
+                    "the recovered files were unpacked over a former member's data directory. Its remaining {} files"
+                            + " were moved to {}, which you can delete",
+                    leftovers.size(),
+                    aside);
+        }
+        DurableFiles.rename(
+                directory.resolve(RecoveryManifest.FILE), directory.resolve(MARKER_PREFIX + manifest.index()));
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        Files.createDirectories(DurableFiles.parentOf(to));
+        // Not a rename, because the log or the store may be on a file system of its own.
+        Files.move(from, to);
+        DurableFiles.sync(DurableFiles.parentOf(from));
+    }
+
+    private static RecoveryManifest verifiedManifest(Path directory) throws StartupException, IOException {
+        try {
+            RecoveryManifest manifest = RecoveryManifest.read(directory);
+            manifest.verify(directory);
+            return manifest;
+        } catch (CorruptionException e) {
+            throw new StartupException(
+                    e.getMessage() + ". The recovered files were damaged, or files from before the recovery were copied"
+                            + " over them",
+                    HINT);
+        }
+    }
+
+    private static List<Path> leftovers(Path directory, RecoveryManifest manifest) throws IOException {
+        return dataFiles(directory).stream()
+                .filter(file -> !manifest.lists(directory.relativize(file)))
+                .toList();
+    }
+
+    /** Whether the file {@code starts} is older than a recovery that this directory has been through. */
+    private static boolean hasFormerStarts(Path directory) throws IOException {
+        try {
+            Incarnations starts = Incarnations.read(directory);
+            return starts.count() > 0 && markers(directory).stream().anyMatch(index -> index > starts.absentSince());
+        } catch (CorruptionException e) {
+            // That is damage and no mixture. The replica reports it when it reads the file.
+            return false;
+        }
+    }
+
+    private static List<Long> markers(Path directory) throws IOException {
+        return DurableFiles.list(directory).stream()
+                .map(entry -> MARKER.matcher(entry.getFileName().toString()))
+                .filter(Matcher::matches)
+                .map(marker -> Long.parseLong(marker.group(1)))
+                .toList();
+    }
+
+    private static List<Path> dataFiles(Path directory) throws IOException {
+        List<Path> files = new ArrayList<>();
+        for (Path entry : DurableFiles.list(directory)) {
+            if (DATA.matcher(entry.getFileName().toString()).matches()) {
+                addFiles(entry, files);
+            }
+        }
+        return files;
+    }
+
+    private static void addFiles(Path entry, List<Path> files) throws IOException {
+        // Ratis deletes its lock file when the process ends.
+        if (entry.endsWith("in_use.lock") || entry.endsWith("lost+found")) {
+            return;
+        }
+        if (Files.isRegularFile(entry)) {
+            files.add(entry);
+        }
+        for (Path child : DurableFiles.list(entry)) {
+            addFiles(child, files);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+package io.meshkit.raft.identity;
+
+import io.meshkit.storage.CorruptionException;
+import io.meshkit.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * Reads and writes the files {@code starts} and {@code known-starts}, with a checksum. Not public API.
+ *
+ * <p>Earlier releases must be able to read these files after a rollback. They reject the additional line of a
+ * {@link ChecksummedFile}, and in {@code starts} any additional field, but they ignore trailing white space. So the
+ * checksum is appended to the last line as 32 spaces and tabs. A file without them was written by an earlier release.
+ */
+public final class StartsFile {
+    /** A separator, the bits of the checksum, and the line break. */
+    private static final int SUFFIX_LENGTH = 1 + Integer.SIZE + 1;
+
+    private StartsFile() {}
+
+    /** @throws CorruptionException if the file is incomplete or does not match its checksum */
+    public static List<String> read(Path file) throws IOException {
+        String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+        if (text.equals(text.stripTrailing() + "\n") && text.indexOf('\t') < 0 && !text.contains("  ")) {
+            return text.lines().toList();
+        }
+        String content = text.substring(0, Math.max(0, text.length() - SUFFIX_LENGTH));
+        if (!text.equals(withChecksum(content))) {
+            throw new CorruptionException(file, "it does not match its checksum");
+        }
+        return content.lines().toList();
+    }
+
+    /** Replaces the file atomically and durably. */
+    public static void write(Path file, List<String> lines) throws IOException {
+        DurableFiles.replace(file, withChecksum(String.join("\n", lines)));
+    }
+
+    private static String withChecksum(String content) {
+        int crc = HexFormat.fromHexDigits(ChecksummedFile.checksum(content));
+        StringBuilder text = new StringBuilder(content).append(' ');
+        for (int bit = 0; bit < Integer.SIZE; bit++) {
+            text.append(((crc >>> bit) & 1) == 0 ? ' ' : '\t');
+        }
+        return text.append('\n').toString();
+    }
+}
