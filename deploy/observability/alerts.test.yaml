@@ -554,3 +554,39 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="MeshkitOverloaded", instance="a"}', value: 1}
+
+  - name: disks are slow, stalled and corrupted
+    interval: 1m
+    input_series:
+      - {series: 'meshkit_disk_problem{job="meshkit", instance="a", member="b", kind="slow", path="/b"}', values: '1+0x19 0'}
+      - {series: 'meshkit_disk_problem{job="meshkit", instance="a", member="b", kind="stalled", path="/b"}', values: '0+0x19 1'}
+      - {series: 'meshkit_disk_problem{job="meshkit", instance="b", member="b", kind="stalled", path="/b"}', values: '0+0x19 1'}
+      - {series: 'meshkit_disk_problem{job="meshkit", instance="a", member="c", kind="corruption", path="/c"}', values: '1+0x20'}
+      - {series: 'meshkit_disk_problem{job="meshkit", instance="a", member="d", kind="slow", path="/d"}', values: '1+0x10 0+0x9'}
+      - {series: 'meshkit_disk_last_repair_timestamp_seconds{job="meshkit", instance="a"}', values: '60+0x20'}
+      - {series: 'meshkit_disk_last_repair_timestamp_seconds{job="meshkit", instance="b"}', values: '0+0x20'}
+      - {series: 'meshkit_hash_checks_total{job="meshkit", instance="a", result="disputed"}', values: '0+0x10 1+0x9'}
+      - {series: 'meshkit_hash_checks_total{job="meshkit", instance="b", result="agreed"}', values: '0+1x20'}
+    promql_expr_test:
+      - expr: count by (alertname, instance, member, path) (ALERTS{alertstate="firing", alertname=~"Meshkit(Disk|Hash).*"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="MeshkitDiskSlow", member="b", path="/b"}', value: 1}
+          - {labels: '{alertname="MeshkitDiskCorrupted", member="c", path="/c"}', value: 1}
+          - {labels: '{alertname="MeshkitDiskRepaired", instance="a"}', value: 1}
+          - {labels: '{alertname="MeshkitHashesDiffer", instance="a"}', value: 1}
+
+  - name: a log with few writes is slow, and an idle one only looks slow
+    interval: 1m
+    input_series:
+      - {series: 'meshkit_raft_log_sync_duration_seconds{job="meshkit", instance="a", quantile="0.99"}', values: '3+0x20'}
+      - {series: 'meshkit_raft_log_sync_duration_seconds{job="meshkit", instance="b", quantile="0.99"}', values: '3+0x20'}
+      - {series: 'meshkit_raft_election_timeout_seconds{job="meshkit", instance="a"}', values: '1+0x20'}
+      - {series: 'meshkit_raft_election_timeout_seconds{job="meshkit", instance="b"}', values: '1+0x20'}
+      - {series: 'meshkit_raft_log_entries_total{job="meshkit", instance="a"}', values: '0+2x20'}
+      - {series: 'meshkit_raft_log_entries_total{job="meshkit", instance="b"}', values: '5+0x20'}
+    promql_expr_test:
+      - expr: count by (alertname, instance) (ALERTS{alertstate="firing", alertname="MeshkitLogSlow"})
+        eval_time: 15m
+        exp_samples:
+          - {labels: '{alertname="MeshkitLogSlow", instance="a"}', value: 1}

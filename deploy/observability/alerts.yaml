@@ -102,11 +102,11 @@ groups:
           summary: "{{ $labels.instance }} runs, but does not keep up with the others"
           runbook_url: docs/alerts.md#meshkitmemberbehind
       - alert: MeshkitLogSlow
-        # Only for nodes that write enough: the quantile of an idle node still reflects its startup.
+        # Only for nodes that write at all: the quantile of an idle node still reflects its startup.
         expr: |
           meshkit_raft_log_sync_duration_seconds{quantile="0.99"}
             > on (job, instance) group_left () 0.5 * meshkit_raft_election_timeout_seconds
-          and on (job, instance) rate(meshkit_raft_log_entries_total[10m]) > 1
+          and on (job, instance) rate(meshkit_raft_log_entries_total[5m]) > 0
         for: 10m
         labels: {severity: warning}
         annotations:
@@ -115,6 +115,36 @@ groups:
 
   - name: meshkit-storage
     rules:
+      - alert: MeshkitDiskSlow
+        # Every node reports every member, because the affected one may not answer.
+        expr: max by (job, member, path) (meshkit_disk_problem{kind=~"slow|stalled"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: The disk of {{ $labels.member }} ({{ $labels.path }}) is slow or does not respond
+          runbook_url: docs/alerts.md#meshkitdiskslow
+      - alert: MeshkitDiskCorrupted
+        expr: max by (job, member, path) (meshkit_disk_problem{kind="corruption"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.member }} has corrupted data in {{ $labels.path }}, and does not serve"
+          runbook_url: docs/alerts.md#meshkitdiskcorrupted
+      - alert: MeshkitDiskRepaired
+        # A repair can be over between two scrapes.
+        expr: time() - (meshkit_disk_last_repair_timestamp_seconds > 0) < 86400
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} replaced corrupted data {{ $value | humanizeDuration }} ago"
+          runbook_url: docs/alerts.md#meshkitdiskrepaired
+      - alert: MeshkitHashesDiffer
+        expr: increase(meshkit_hash_checks_total{result="disputed"}[2h]) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The data of {{ $labels.instance }} differs from that of another member
+          runbook_url: docs/alerts.md#meshkithashesdiffer
       - alert: MeshkitDiskLow
         expr: meshkit_disk_low == 1
         for: 1m

@@ -24,6 +24,7 @@ public enum Check {
     DISK_ROOM("A member whose disk is full accepts no changes."),
     DISK_FILES("Without free inodes, no file can be created, even if there is free space."),
     DISK_SPEED("Each change waits until a majority has it on disk."),
+    DISK_HEALTH("A member whose disk is slow, stalled or corrupted does not help when another member fails."),
     FILE_SYSTEM("What was acknowledged must survive a loss of power."),
     MEMORY("A node that runs out of memory exits, or is killed by the system."),
     SWAP("Swapping makes a node pause, and a leader that pauses for long loses its leadership."),

@@ -1,5 +1,6 @@
 package io.omnirelay.cli.doctor;
 
+import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import java.time.Duration;
@@ -36,6 +37,7 @@ public final class MemberChecks {
             findings.add(disk(member.node(), member.status()));
             findings.add(lag(member.node(), member.status(), members));
         }
+        findings.addAll(diskProblems(members));
         findings.add(votes(members));
         findings.add(versions(members));
         findings.addAll(clocks(members));
@@ -61,6 +63,31 @@ public final class MemberChecks {
         return free >= DISK_FREE_MIN
                 ? Check.DISK_ROOM.well(node, found)
                 : Check.DISK_ROOM.warning(node, "only " + found + " on its disk", "free space before it is used up");
+    }
+
+    /** A member with such a problem may not answer, so the reports of all members count, each problem once. */
+    private static List<Finding> diskProblems(List<MemberFacts> members) {
+        Map<String, Finding> findings = new TreeMap<>();
+        for (MemberFacts member : members) {
+            for (DiskProblem problem : member.status().getDiskProblemsList()) {
+                String found = "its disk (" + problem.getPath() + ") " + condition(problem.getKind());
+                findings.putIfAbsent(
+                        problem.getNode() + " " + problem.getKindValue(),
+                        Check.DISK_HEALTH.warning(problem.getNode(), found, problem.getMessage()));
+            }
+        }
+        return findings.isEmpty()
+                ? List.of(Check.DISK_HEALTH.well("quorum", "no member reports a slow, stalled or corrupted disk"))
+                : List.copyOf(findings.values());
+    }
+
+    private static String condition(DiskProblem.Kind kind) {
+        return switch (kind) {
+            case SLOW -> "is slow";
+            case STALLED -> "is stalled";
+            case CORRUPTION -> "holds corrupted data (CORRUPTION)";
+            case KIND_UNSPECIFIED, UNRECOGNIZED -> "has a problem";
+        };
     }
 
     /** The members are asked one after the other, so a small difference means nothing. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.v1.CertificateInUse;
+import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import java.time.Duration;
@@ -67,6 +68,28 @@ class MemberChecksTest {
         assertThat(findings)
                 .extracting(Finding::check)
                 .contains(Check.DISK_ROOM, Check.LAG, Check.VOTE, Check.VERSION, Check.CLOCK, Check.CERTIFICATE);
+    }
+
+    @Test
+    void diskProblems_nameTheMemberAndTheDiskOnce_evenIfThatMemberDoesNotAnswer() {
+        GetQuorumStatusResponse.Builder both = status().addDiskProblems(problem("node-3", DiskProblem.Kind.CORRUPTION))
+                .addDiskProblems(problem("node-4", DiskProblem.Kind.STALLED))
+                .addDiskProblems(problem("node-2", DiskProblem.Kind.SLOW));
+
+        assertThat(warnings(member(1, both, Duration.ZERO), member(2, both, Duration.ZERO)))
+                .containsExactly(
+                        "node-2: its disk (/data) is slow: details",
+                        "node-3: its disk (/data) holds corrupted data (CORRUPTION): details",
+                        "node-4: its disk (/data) is stalled: details");
+    }
+
+    private static DiskProblem problem(String node, DiskProblem.Kind kind) {
+        return DiskProblem.newBuilder()
+                .setNode(node)
+                .setKind(kind)
+                .setPath("/data")
+                .setMessage("details")
+                .build();
     }
 
     @Test

@@ -45,7 +45,7 @@ public final class DiskReports {
                         .setKind(kind)
                         .setPath(report.path())
                         .setMessage(observed(report) + ". Check the device and what else uses it. The member recovers"
-                                + " by itself when its disk does; if the disk does not, replace the member")
+                                + " by itself when its disk does; otherwise replace the member")
                         .build());
             } else {
                 problems.clear(member.value(), kind);

@@ -49,6 +49,11 @@ public final class Hooks implements ServerHook {
     }
 
     @Override
+    public void stuck(String why) {
+        tell(hook -> hook.stuck(why));
+    }
+
+    @Override
     public void stopping() {
         tell(ServerHook::stopping);
     }

@@ -28,7 +28,7 @@ public final class LivenessReporter implements AutoCloseable {
         /** Whether linearizable reads can be served. */
         boolean isReady();
 
-        /** @throws RuntimeException if the node cannot read its own state */
+        /** @throws RuntimeException if the node cannot read its own state, or makes no progress */
         void requireAlive();
     }
 
@@ -64,9 +64,13 @@ public final class LivenessReporter implements AutoCloseable {
                     hook.alive();
                 }
             } catch (RuntimeException e) {
-                if (alive && !closed) {
+                if (closed) {
+                    return;
+                }
+                hook.stuck(String.valueOf(e.getMessage()));
+                if (alive) {
                     alive = false;
-                    LOG.error("this node cannot read its own state", e);
+                    LOG.error("this node is stuck, and does not notify the service manager's watchdog", e);
                 }
             }
             try {

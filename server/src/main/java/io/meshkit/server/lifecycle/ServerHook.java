@@ -17,8 +17,11 @@ public interface ServerHook {
     /** After {@link #started()}: the node can serve linearizable reads. Again if it has had to restart itself. */
     default void ready() {}
 
-    /** Called every second from the end of the start on, as long as the node can read its own state. */
+    /** Called every second from the end of the start on, as long as the node can read its own state and write. */
     default void alive() {}
+
+    /** Called every second in place of {@link #alive()} while the node is stuck, for example on its disk. */
+    default void stuck(String why) {}
 
     /** The process was asked to stop, and begins to close the node. */
     default void stopping() {}

@@ -20,6 +20,7 @@ public final class ServiceManager implements ServerHook {
 
     private final @Nullable NotifySocket socket;
     private final boolean isWatched;
+    private volatile boolean isStuck;
 
     private ServiceManager(@Nullable NotifySocket socket, boolean isWatched) {
         this.socket = socket;
@@ -46,7 +47,17 @@ public final class ServiceManager implements ServerHook {
     }
 
     @Override
+    public void stuck(String why) {
+        isStuck = true;
+        tell("STATUS=stuck: " + why.replace('\n', ' '));
+    }
+
+    @Override
     public void alive() {
+        if (isStuck) {
+            isStuck = false;
+            tell("STATUS=serving clients");
+        }
         if (isWatched) {
             tell("WATCHDOG=1");
         }

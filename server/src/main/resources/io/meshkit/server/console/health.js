@@ -101,6 +101,14 @@ export const stopHealth = () => turn++;
 
 export const isDown = () => ['no-quorum', 'unreachable'].includes(health.state);
 
+const DISK_CONDITIONS = {slow: 'is slow', stalled: 'is stalled', corruption: 'holds corrupted data'};
+
+/** The slow, stalled and corrupted disks of all members, each with a few words and a full description. */
+export const diskProblems = () => (health.status?.diskProblems ?? []).map(({node, kind, path, message}) => {
+  const condition = DISK_CONDITIONS[kind] ?? 'has a problem';
+  return {node, label: `its disk ${condition}`, text: `The disk of ${node} (${path}) ${condition}: ${message}.`};
+});
+
 /** A few words for the header; empty if nothing is known to be wrong. */
 export const healthLabel = () => ({
   'degraded': `${health.lost.length} of ${health.members.length} nodes down`,

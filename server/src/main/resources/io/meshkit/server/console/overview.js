@@ -3,7 +3,7 @@
 import {html} from './lit-html.js';
 import {Answer} from './answer.js';
 import {ago, count, plural, who} from './format.js';
-import {health, healthLabel, isDown} from './health.js';
+import {diskProblems, health, healthLabel, isDown} from './health.js';
 import {loadCharts, startSampling, stopSampling} from './load.js';
 import {wrongs} from './mesh.js';
 import {link} from './shell.js';
@@ -32,6 +32,7 @@ function problems(live) {
   return [
     ...(isDown() ? [item('left', link('quorum'), 'The quorum', healthLabel())] : []),
     ...health.lost.map(node => item('left', link('quorum'), node, 'is unreachable')),
+    ...diskProblems().map(problem => item('left', link('quorum'), problem.node, problem.text)),
     ...[...status?.warnings ?? [], status?.trouble, status && !status.ready && !isDown() && `${status.node} is not ready.`,
       status?.diskLow && `The disk of ${status.node} is nearly full.`].filter(Boolean)
         .map(warning => item('suspect', link('quorum'), 'The quorum', warning)),

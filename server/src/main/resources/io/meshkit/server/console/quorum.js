@@ -4,7 +4,7 @@ import {html} from './lit-html.js';
 import {get} from './api.js';
 import {Answer} from './answer.js';
 import {brief, bytes, clock, count, plural, span} from './format.js';
-import {health} from './health.js';
+import {diskProblems, health} from './health.js';
 import {redraw} from './shell.js';
 
 const capacity = new Answer('meshkit/capacity', 5000);
@@ -40,6 +40,10 @@ let seen = null;
 const hasLeader = () => ['healthy', 'degraded'].includes(health.state);
 
 function state(member, status, known, ahead) {
+  const disk = diskProblems().find(problem => problem.node === member.node);
+  if (disk) {
+    return html`<span class="bad" title=${disk.text}>${disk.label}</span>`;
+  }
   if (health.lost.includes(member.node)) {
     return html`<span class="bad">unreachable</span>`;
   }

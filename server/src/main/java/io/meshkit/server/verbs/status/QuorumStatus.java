@@ -7,11 +7,13 @@ import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaStatus;
+import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.server.access.AdminHorizon;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.ClockWarnings;
 import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskProblems;
+import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
@@ -82,6 +84,21 @@ public final class QuorumStatus {
     /** Whether this process can do its work; if not, only a new one can. */
     public boolean isAlive() {
         return liveness.isAlive(replica.status(), System.nanoTime());
+    }
+
+    /**
+     * The check behind the service manager's watchdog. Unlike {@link #isAlive}, it also fails while the disk is stalled.
+     *
+     * @throws IllegalStateException with the reason, for people
+     */
+    public void requireProgress() {
+        DiskStatus disks = replica.disks();
+        if (disks.isStalled()) {
+            throw new IllegalStateException(DiskReports.describe(replica.self(), disks.own()));
+        }
+        if (!isAlive()) {
+            throw new IllegalStateException("it leads, but applies nothing");
+        }
     }
 
     /**

@@ -8,9 +8,11 @@ import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.CorruptionException;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether this node can serve linearizable reads. The only honest test is to pass a read barrier; one passed within the
@@ -26,6 +28,7 @@ public final class Readiness {
     private final Barrier barrier;
     private final BooleanSupplier begun;
     private volatile boolean draining;
+    private volatile @Nullable String corruption;
 
     /** @param begun whether the state has what every new registry is given first */
     public Readiness(Replica replica, Barrier barrier, BooleanSupplier begun) {
@@ -39,8 +42,17 @@ public final class Readiness {
         draining = true;
     }
 
+    /** Like {@link #drain}, with the damage as the reason that callers get. */
+    public void corrupted(CorruptionException damage) {
+        corruption = "the data of " + replica.self() + " is corrupted: " + damage.getMessage();
+        drain();
+    }
+
     /** Names this node and its disk, if the disk is the reason why clients should use another node. */
     public Optional<String> diskProblem() {
+        if (corruption != null) {
+            return Optional.of(corruption);
+        }
         DiskStatus disks = replica.disks();
         return disks.unready() ? Optional.of(DiskReports.describe(replica.self(), disks.own())) : Optional.empty();
     }
@@ -64,13 +76,13 @@ public final class Readiness {
         if (acceptsCalls()) {
             return;
         }
-        if (draining) {
-            throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");
-        }
         Optional<String> disk = diskProblem();
         if (disk.isPresent()) {
             throw RegistryException.of(
                     ErrorCode.NO_QUORUM, disk.get(), "use another node; see: omnirelay quorum status");
+        }
+        if (draining) {
+            throw refusal(ErrorCode.NO_QUORUM, "this node is stopping");
         }
         if (barrier.knowsLeader()) {
             throw refusal(ErrorCode.NO_QUORUM, "this node is starting, and has not caught up with the quorum yet");
