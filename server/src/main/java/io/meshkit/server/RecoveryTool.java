@@ -7,10 +7,13 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.api.RequestIds;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.access.RecordedAuthorities;
+import io.meshkit.domain.bootstrap.LostRenewals;
 import io.meshkit.domain.kernel.Journal;
 import io.meshkit.domain.kernel.LeasePauses;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.RecordKinds;
+import io.meshkit.domain.records.TokenKind;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
@@ -25,6 +28,7 @@ import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreView;
 import io.meshkit.storage.rocksdb.RocksDbStore;
 import io.meshkit.v1.AuditEntry;
+import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.CommandOutcome;
 import io.meshkit.v1.RecoverBegin;
 import io.meshkit.v1.RecoverLoad;
@@ -32,7 +36,9 @@ import io.meshkit.v1.RecoverRequest;
 import io.meshkit.v1.RecoverResponse;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
+import io.meshkit.v1.RenewalCheck;
 import io.meshkit.v1.StateRow;
+import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.transport.DeepMessages;
 import java.io.BufferedInputStream;
 import java.io.EOFException;
@@ -41,6 +47,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
@@ -110,6 +117,9 @@ public final class RecoveryTool {
 
     private RecoveryReport recover() throws StartupException, IOException {
         StoreView view = replica.view();
+        // It must be read first: a quorum below feature level 4 has not used it.
+        ByteString renewalKey =
+                task.hasSurvivor() ? LostRenewals.key(view) : task.getRenewals().getKey();
         // All new members run this version.
         replica.write(StateMeta.atNewestLevel(view, RegistryServer.version()));
         RecoverBegin.Builder begin = task.getBegin().toBuilder();
@@ -133,6 +143,7 @@ public final class RecoveryTool {
         do {
             key = apply(RecoverRequest.newBuilder().setShardsAfter(key)).getNextKey();
         } while (!key.isEmpty());
+        recoverTrust(renewalKey, Times.unixMs(begin.getCounters().getTime()), report);
         Map<NodeId, Path> directories = new LinkedHashMap<>();
         for (int i = 0; i < begin.getMembersCount(); i++) {
             directories.put(new NodeId(begin.getMembers(i)), Path.of(task.getDirectories(i)));
@@ -144,6 +155,29 @@ public final class RecoveryTool {
                         .sum())
                 .setLeaseWaitMs(Math.max(0, LeasePauses.lastEndMs(view) - StateMeta.lastAppliedTimeMs(view)))
                 .build();
+    }
+
+    /** @param sourceTimeMs when the source's last revision was the newest one, Unix ms */
+    private void recoverTrust(ByteString renewalKey, long sourceTimeMs, RecoveryReport.Builder report) {
+        StoreView view = replica.view();
+        List<AuthorityRecord> authorities = RecoveredAuthorities.of(view, task);
+        replica.write(RecordedAuthorities.replaceWith(authorities));
+        RenewalCheck.Builder check = task.getRenewals().toBuilder().clearKey();
+        if (check.getAccept() != RenewalCheck.Accept.ACCEPT_UNSPECIFIED) {
+            check.setKey(renewalKey);
+        }
+        List<WorkloadCertificate> newest = LostRenewals.newest(view, sourceTimeMs);
+        replica.write(LostRenewals.accept(view, check.build(), newest, clock.millis()));
+        report.addAllAuthorities(authorities)
+                .setHasRenewalKey(!renewalKey.isEmpty())
+                .setWorkloads(newest.stream()
+                        .map(WorkloadCertificate::getSpiffeId)
+                        .distinct()
+                        .count())
+                .setTokens(StateMeta.counts(view).stream()
+                        .filter(count -> count.getKind().equals(TokenKind.TOKEN.name()))
+                        .mapToLong(StateRow.RecordCount::getRecords)
+                        .sum());
     }
 
     private void requireUsable(StoreView view) throws StartupException {

@@ -16,6 +16,8 @@ import io.omnirelay.cli.output.Format;
 import io.omnirelay.cli.output.Json;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.output.Table;
+import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.OffSite;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -172,6 +174,7 @@ public final class ContextCommand {
                 Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
                 SecretFiles.write(file, current.toYaml(Objects.requireNonNull(file.getParent())));
                 Files.setPosixFilePermissions(file, mode);
+                OffSite.noteChange(Layout.of(Layout.directoryOf(file)), streams.err());
             }
             streams.out()
                     .println(file

@@ -19,8 +19,10 @@ import io.omnirelay.cli.output.Table;
 import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.AdminCertificate;
 import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.OffSite;
 import io.omnirelay.pki.AuthorityFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.stream.Stream;
@@ -123,7 +125,11 @@ final class CaCommand {
             if (file == null || pem.isEmpty()) {
                 return done("there is no CA file to update");
             }
+            boolean changes = !Files.readString(file).equals(pem);
             AuthorityFile.replace(file, pem);
+            if (changes) {
+                OffSite.noteChange(layout(), quorum.streams().err());
+            }
             return done(file + " has the quorum's current CAs");
         }
     }
@@ -135,6 +141,7 @@ final class CaCommand {
     int renewAdmin() throws IOException {
         X509Certificate renewed =
                 new AdminCertificate(layout(), Session.load(quorum.meant().readable())).renew();
+        quorum.streams().err().println(OffSite.changed(layout()));
         return done("the administrator's certificate is valid until "
                 + renewed.getNotAfter().toInstant());
     }

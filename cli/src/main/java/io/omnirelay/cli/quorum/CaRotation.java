@@ -15,9 +15,11 @@ import io.meshkit.v1.RotateAuthorityRequest.Step;
 import io.meshkit.v1.WhoAmIRequest;
 import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.backup.KnownAuthorities;
 import io.omnirelay.cli.output.Streams;
 import io.omnirelay.cli.quorum.files.AdminCertificate;
 import io.omnirelay.cli.quorum.files.Layout;
+import io.omnirelay.cli.quorum.files.OffSite;
 import io.omnirelay.cli.quorum.files.OperatorKeys;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
 import io.omnirelay.pki.Credential;
@@ -78,7 +80,21 @@ record CaRotation(
         OperatorKeys keys = new OperatorKeys(layout, session.context(), kind.authority, listed.getQuorumId());
         Credential next = keys.pending(directory(), newest + 1);
         step(Step.STEP_TRUST, next);
-        keys.trust(next.certificate());
+        try {
+            proceed(keys, known, next);
+        } finally {
+            streams.err().println(OffSite.changedWithState(layout));
+        }
+    }
+
+    /** @param known the CAs of this kind that the members reported before the first step */
+    private void proceed(OperatorKeys keys, List<Authority> known, Credential next)
+            throws IOException, InterruptedException {
+        keys.trust(
+                known.stream()
+                        .map(each -> KnownAuthorities.parse(each.getCertificate()))
+                        .toList(),
+                next.certificate());
         streams.err()
                 .println("all members trust "
                         + next.certificate().getSubjectX500Principal().getName());

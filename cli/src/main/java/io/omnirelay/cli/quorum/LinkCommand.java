@@ -6,6 +6,7 @@ import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.LinkFiles;
+import io.omnirelay.cli.quorum.files.OffSite;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -65,6 +66,7 @@ final class LinkCommand implements Callable<Integer> {
             out.println("Clients need the new tls/ca.pem to follow a failover.");
             out.println("Existing join tokens refer to the old one: reissue those that are still needed.");
         }
+        out.println(OffSite.changed(layout));
         return 0;
     }
 }

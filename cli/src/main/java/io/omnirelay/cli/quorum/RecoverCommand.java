@@ -3,21 +3,29 @@ package io.omnirelay.cli.quorum;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
+import io.meshkit.v1.AuthorityRecord;
+import io.meshkit.v1.AuthorityServiceGrpc;
+import io.meshkit.v1.ListAuthoritiesRequest;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
+import io.meshkit.v1.RenewalCheck;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.ops.backup.KnownAuthorities;
 import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
 import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.OffSite;
 import io.omnirelay.cli.quorum.files.Ports;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
 import io.omnirelay.cli.quorum.files.QuorumLock;
@@ -25,17 +33,18 @@ import io.omnirelay.cli.quorum.files.RecoveredFiles;
 import io.omnirelay.cli.quorum.files.RecoverySource;
 import io.omnirelay.cli.quorum.process.NodeProcess;
 import io.omnirelay.cli.quorum.process.RecoveryProcess;
+import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,7 +61,9 @@ import picocli.CommandLine.ParentCommand;
             "",
             "--data names the quorum's directory, which must have the keys of its CAs in tls/. Nodes that still",
             "run from it are stopped, and their files are moved to before-recovery-TIME there. New nodes on this",
-            "machine are started; copy the directories of the others to their hosts."
+            "machine are started; copy the directories of the others to their hosts.",
+            "",
+            "--dry-run also works while the quorum runs. It exits with 0 if the recovery would succeed."
         })
 @IgnoredOptions({"--timeout", "--consistency", "--node", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
@@ -112,6 +123,16 @@ final class RecoverCommand implements Callable<Integer> {
             description = "The former leaders and workers have stopped: do not wait for their leases.")
     boolean skipLeaseWait;
 
+    @Option(
+            names = "--lost-renewals",
+            paramLabel = "WHICH",
+            description = "The workload certificates to accept that were renewed after the source: verified (default),"
+                    + " none, or all, which relies on the workload CA's key alone.")
+    String lostRenewals = "verified";
+
+    @Option(names = "--strict", description = "Fail if a credential that the source knows might stop working.")
+    boolean strict;
+
     @Option(names = "--no-start", description = "Start no node.")
     boolean noStart;
 
@@ -124,7 +145,7 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(names = "--reason", paramLabel = "TEXT", description = "Why, for the audit history.")
     String reason = "";
 
-    @Option(names = "--dry-run", description = "Show what would be kept and lost, and change nothing.")
+    @Option(names = "--dry-run", description = "Check the source and the keys, and change nothing.")
     boolean dryRun;
 
     @Option(
@@ -139,22 +160,60 @@ final class RecoverCommand implements Callable<Integer> {
         Layout layout = Layout.of(meant.directory());
         ClientContext former = formerContext(layout);
         ClientContext context = withEndpoints(former, members(former.endpoints()));
-        if (!yes && !dryRun && !quorum.streams().inTerminal()) {
+        RenewalCheck.Accept renewals = renewals();
+        if (dryRun) {
+            check(layout, former, context, renewals);
+            return 0;
+        }
+        if (!yes && !quorum.streams().inTerminal()) {
             // This fails, and does so before any node is stopped.
             confirm(context);
         }
         try (QuorumLock lock = QuorumLock.take(layout)) {
-            requireLost(layout, former);
+            List<AuthorityRecord> reported = askMembers(layout, former);
             Path scratch = layout.directory().resolve(".recovering");
             QuorumFiles.delete(scratch);
             SecretFiles.createDirectories(scratch);
             try {
-                recover(layout, context, scratch);
+                recover(layout, context, source(layout, context, scratch, reported, renewals), scratch);
             } finally {
                 QuorumFiles.delete(scratch);
             }
         }
-        return dryRun ? 0 : start(layout, context);
+        return start(layout, context);
+    }
+
+    private RenewalCheck.Accept renewals() {
+        return switch (lostRenewals) {
+            case "verified" -> RenewalCheck.Accept.ACCEPT_VERIFIED;
+            case "all" -> RenewalCheck.Accept.ACCEPT_ALL;
+            case "none" -> RenewalCheck.Accept.ACCEPT_UNSPECIFIED;
+            default ->
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        "--lost-renewals: '" + lostRenewals + "' is not a choice",
+                        "Specify verified, none or all.");
+        };
+    }
+
+    /** Builds the recovered quorum in a temporary directory, because the quorum's directory may be read-only. */
+    private void check(Layout layout, ClientContext former, ClientContext context, RenewalCheck.Accept renewals)
+            throws IOException, InterruptedException {
+        List<AuthorityRecord> reported = askMembers(layout, former);
+        String parent = quorum.streams().environment().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
+        Path scratch = Files.createTempDirectory(Path.of(parent).toAbsolutePath(), "omnirelay-recovery-");
+        try {
+            RecoverySource source = source(layout, context, scratch, reported, renewals);
+            show(source, context, build(source, layout, context, scratch.resolve("first"), true));
+        } finally {
+            QuorumFiles.delete(scratch);
+        }
+        quorum.streams()
+                .out()
+                .println((reported.isEmpty()
+                                ? "No member has answered, so a rotation after the source would go unnoticed."
+                                : "The keys match the CAs of the running members.")
+                        + "\nThe recovery would succeed. This was a dry run: nothing was changed.");
     }
 
     /** The quorum's client.yaml; if that is lost too, one for its first administrator and without nodes. */
@@ -233,42 +292,89 @@ final class RecoverCommand implements Callable<Integer> {
                 .toList();
     }
 
-    private void requireLost(Layout layout, ClientContext former) throws InterruptedException {
+    /** Returns the CAs according to the members that still answer. Except in a dry run, they must be a minority. */
+    private List<AuthorityRecord> askMembers(Layout layout, ClientContext former) throws InterruptedException {
         if (former.endpoints().isEmpty()) {
-            return;
+            return List.of();
         }
         try (Session session = quorum.session(layout)) {
             List<QuorumView.Seen> seen =
                     MemberPoll.askNamed(session.client(), ASK_LIMIT).nodes();
-            if (seen.stream().anyMatch(QuorumView.Seen::ready)) {
-                // A node reports that it is ready for up to a second after it has lost the others.
-                Thread.sleep(READINESS_LAG);
-                seen = MemberPoll.askNamed(session.client(), ASK_LIMIT).nodes();
+            if (!dryRun) {
+                requireLost(session, seen);
             }
-            long answering = seen.stream().filter(node -> node.status() != null).count();
-            if (answering > seen.size() / 2 || seen.stream().anyMatch(QuorumView.Seen::ready)) {
-                throw RegistryException.of(
-                        ErrorCode.PRECONDITION_FAILED,
-                        "the quorum has not lost its majority: " + answering + " of " + seen.size() + " nodes answer",
-                        "A member without its data recovers by itself, and omnirelay mesh snapshot restore undoes a bad"
-                                + " change. To replace this quorum anyway, stop its nodes first.");
+            for (QuorumView.Seen node : seen) {
+                if (node.status() != null && node.status().getClusterId().equals(former.clusterId())) {
+                    try {
+                        return KnownAuthorities.of(session.client()
+                                .call(
+                                        AuthorityServiceGrpc.getListAuthoritiesMethod(),
+                                        ListAuthoritiesRequest.getDefaultInstance(),
+                                        new CallSettings(ASK_LIMIT, node.node(), false)));
+                    } catch (RegistryException e) {
+                        quorum.streams()
+                                .err()
+                                .println("note: " + node.node() + " has not listed its CAs: "
+                                        + Visible.line(e.detail().getMessage()));
+                    }
+                }
             }
+            return List.of();
         }
     }
 
-    private void recover(Layout layout, ClientContext context, Path scratch) throws IOException {
-        Streams streams = quorum.streams();
-        RecoverySource source = RecoverySource.of(from, history, layout, context.clusterId(), scratch, streams);
-        // Nodes are stopped only after the confirmation. While they run, the result is only a preview.
-        boolean isPreview = dryRun || !running(layout).isEmpty();
-        Built built = build(source, layout, context, scratch.resolve("first"), isPreview);
-        List<String> warnings = Stream.concat(source.warnings().stream(), built.files().warnings().stream())
-                .toList();
-        RecoveryNotice.print(from, context.endpoints(), built.report(), warnings, streams.out());
-        if (dryRun) {
-            streams.out().println("This was a dry run: nothing was changed.");
-            return;
+    private static void requireLost(Session session, List<QuorumView.Seen> first) throws InterruptedException {
+        List<QuorumView.Seen> seen = first;
+        if (seen.stream().anyMatch(QuorumView.Seen::ready)) {
+            // A node reports that it is ready for up to a second after it has lost the others.
+            Thread.sleep(READINESS_LAG);
+            seen = MemberPoll.askNamed(session.client(), ASK_LIMIT).nodes();
         }
+        long answering = seen.stream().filter(node -> node.status() != null).count();
+        if (answering > seen.size() / 2 || seen.stream().anyMatch(QuorumView.Seen::ready)) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the quorum has not lost its majority: " + answering + " of " + seen.size() + " nodes answer",
+                    "A member without its data recovers by itself, and omnirelay mesh snapshot restore undoes a bad"
+                            + " change. To replace this quorum anyway, stop its nodes first.");
+        }
+    }
+
+    private RecoverySource source(
+            Layout layout,
+            ClientContext context,
+            Path scratch,
+            List<AuthorityRecord> reported,
+            RenewalCheck.Accept renewals)
+            throws IOException {
+        RecoverySource source =
+                RecoverySource.of(from, history, layout, context.clusterId(), scratch, quorum.streams());
+        RecoveryTask.Builder task = source.task().toBuilder().addAllRecordedAuthorities(reported);
+        task.getRenewalsBuilder().setAccept(renewals);
+        return new RecoverySource(task.build(), source.survivor(), source.warnings(), source.problems());
+    }
+
+    private void show(RecoverySource source, ClientContext context, Built built) {
+        RecoveryNotice notice = new RecoveryNotice(source, built.report(), built.trust());
+        notice.print(
+                from,
+                context.endpoints(),
+                built.files().warnings(),
+                quorum.streams().out());
+        if (strict && !notice.problems().isEmpty()) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "some credentials might stop working. " + String.join(" ", notice.problems()),
+                    "Correct that, or leave out --strict.");
+        }
+    }
+
+    private void recover(Layout layout, ClientContext context, RecoverySource source, Path scratch) throws IOException {
+        Streams streams = quorum.streams();
+        // Nodes are stopped only after the confirmation. While they run, the result is only a preview.
+        boolean isPreview = !running(layout).isEmpty();
+        Built built = build(source, layout, context, scratch.resolve("first"), isPreview);
+        show(source, context, built);
         if (!yes) {
             confirm(context);
         }
@@ -286,17 +392,22 @@ final class RecoverCommand implements Callable<Integer> {
         if (Files.exists(aside)) {
             streams.out().println("The former files are in " + aside);
         }
+        streams.out().println(OffSite.changedWithState(layout));
     }
 
-    private record Built(RecoveredFiles files, RecoveryReport report) {}
+    private record Built(RecoveredFiles files, RecoveryReport report, RecoveredFiles.Trust trust) {}
 
     private Built build(RecoverySource source, Layout layout, ClientContext context, Path work, boolean isPreview)
             throws IOException {
         RecoveredFiles files = new RecoveredFiles(layout, new Layout(work.resolve("new")), context, source.survivor());
-        RecoveryTask.Builder task = source.task().toBuilder().setReason(reason).setDryRun(isPreview);
+        RecoveryTask.Builder task = source.task().toBuilder()
+                .setReason(reason)
+                .setDryRun(isPreview)
+                .addAllFoundAuthorities(files.foundAuthorities());
+        // The new members' certificates are made below, so they cannot begin earlier.
+        Instant certificatesFrom = Instant.now().minus(CertificateRequest.BEGINS_BEFORE);
         task.getBeginBuilder()
-                .setCertificatesFrom(Timestamps.fromMillis(
-                        files.prepare(Hosts.canonical(sharedHosts)).toEpochMilli()))
+                .setCertificatesFrom(Timestamps.fromSeconds(certificatesFrom.getEpochSecond()))
                 .setLeaveReplication(leaveReplication)
                 .setSkipLeaseWait(skipLeaseWait);
         for (Endpoint member : context.endpoints()) {
@@ -304,8 +415,9 @@ final class RecoverCommand implements Callable<Integer> {
                     .getBeginBuilder()
                     .addMembers(member.node());
         }
-        return new Built(
-                files, RecoveryProcess.run(task.build(), work, quorum.streams().environment()));
+        RecoveryReport report =
+                RecoveryProcess.run(task.build(), work, quorum.streams().environment());
+        return new Built(files, report, files.prepare(Hosts.canonical(sharedHosts), report.getAuthoritiesList()));
     }
 
     private void confirm(ClientContext context) {

@@ -3,37 +3,69 @@ package io.omnirelay.cli.quorum;
 import com.google.protobuf.util.Durations;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.RecoveryReport;
+import io.meshkit.v1.RenewalCheck;
 import io.omnirelay.cli.output.Names;
 import io.omnirelay.cli.output.Visible;
+import io.omnirelay.cli.quorum.files.RecoveredFiles;
+import io.omnirelay.cli.quorum.files.RecoverySource;
 import java.io.PrintStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Shows the operator what a recovery keeps and what it may lose, before anything is replaced. */
-final class RecoveryNotice {
-    private RecoveryNotice() {}
+record RecoveryNotice(RecoverySource source, RecoveryReport report, RecoveredFiles.Trust trust) {
+    /** Why credentials that the source knows might stop working, as full sentences. */
+    List<String> problems() {
+        List<String> problems = new ArrayList<>(source.problems());
+        problems.addAll(trust.problems());
+        if (accept() == RenewalCheck.Accept.ACCEPT_VERIFIED && !report.getHasRenewalKey() && report.getWorkloads() > 0) {
+            problems.add("The source cannot verify renewals, because it is from before feature level 4 or was saved"
+                    + " without mesh.admin. Workloads that have renewed since must join again. If you are sure that the"
+                    + " workload CA's key was not stolen, add --lost-renewals all.");
+        }
+        return problems;
+    }
 
-    /** @param warnings full sentences */
-    static void print(
-            Path source, List<Endpoint> members, RecoveryReport report, List<String> warnings, PrintStream out) {
+    private RenewalCheck.Accept accept() {
+        return source.task().getRenewals().getAccept();
+    }
+
+    private String renewals() {
+        if (accept() == RenewalCheck.Accept.ACCEPT_ALL) {
+            return "with any certificate that the workload CA has signed for them";
+        }
+        return accept() == RenewalCheck.Accept.ACCEPT_VERIFIED && report.getHasRenewalKey()
+                ? "even if they have renewed their certificates since"
+                : "unless they have renewed their certificates since";
+    }
+
+    /** @param warnings about the files, as full sentences */
+    void print(Path from, List<Endpoint> members, List<String> warnings, PrintStream out) {
         String last = report.hasLastChange() ? ", changed at " + Names.of(report.getLastChange()) : "";
         out.println(
-                "Source: " + Visible.line(source.toString()) + ", up to revision " + report.getLastRevision() + last);
+                "Source: " + Visible.line(from.toString()) + ", up to revision " + report.getLastRevision() + last);
         out.println("Kept: " + report.getRecords() + " records and " + report.getAuditEntries()
                 + " audit entries, with the cluster id, CAs, tokens, certificates and revocations");
+        trust.authorities().forEach(line -> out.println("  " + line));
+        out.println("Credentials that keep working: " + report.getTokens() + " token(s), the certificates of a trusted"
+                + " client CA, and " + report.getWorkloads() + " workload(s), " + renewals() + ".");
         out.println("Members: "
                 + members.stream()
                         .map(member -> member.node() + " at " + member.host() + ":" + member.httpsPort())
                         .collect(Collectors.joining(", ")));
         out.println("Lost: every change after revision " + report.getLastRevision()
-                + ". A credential that was revoked later is valid again, and one that was issued later is not.");
+                + ". A credential that was revoked later is valid again, and one that was first issued later is not.");
         long seconds = Math.ceilDiv(report.getLeaseWaitMs(), 1_000);
         out.println("Leaders and workers lose their leases and register again"
                 + (seconds == 0 ? "." : ", after at most " + Names.of(Durations.fromSeconds(seconds)) + "."));
         out.println("The former members must stay stopped. The new ones refuse them, but a majority of them could serve"
                 + " clients on their own.");
-        warnings.forEach(warning -> out.println("Warning: " + Visible.line(warning)));
+        Stream.of(source.warnings(), warnings, problems())
+                .flatMap(List::stream)
+                .forEach(warning -> out.println("Warning: " + Visible.line(warning)));
         out.flush();
     }
 }

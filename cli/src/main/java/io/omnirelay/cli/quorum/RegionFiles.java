@@ -7,6 +7,7 @@ import io.omnirelay.cli.common.LocalRegions;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.LinkFiles;
 import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.OffSite;
 import io.omnirelay.cli.quorum.files.Ports;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
 import java.io.IOException;
@@ -97,6 +98,7 @@ record RegionFiles(UpCommand up) {
                 QuorumFiles.checkUsable(layout);
                 QuorumFiles.create(layout, name, specs(regions, name), List.of());
                 text.println("Made a new quorum of " + regions.nodes() + " in " + layout.directory());
+                text.println(OffSite.created(layout));
                 text.flush();
             }
             all.add(LinkFiles.Authorities.of(layout.directory()));

@@ -14,6 +14,7 @@ import io.omnirelay.cli.ops.members.MemberPoll;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
 import io.omnirelay.cli.quorum.files.NodeSpec;
+import io.omnirelay.cli.quorum.files.OffSite;
 import io.omnirelay.cli.quorum.files.Ports;
 import io.omnirelay.cli.quorum.files.QuorumFiles;
 import io.omnirelay.cli.quorum.files.QuorumLock;
@@ -189,6 +190,7 @@ final class UpCommand implements Callable<Integer> {
         }
         out.println("Made a new quorum of " + count + " in " + layout.directory());
         out.println("Administrator's token, shown once (kept in " + layout.adminToken() + "): " + token);
+        out.println(OffSite.created(layout));
         out.flush();
     }
 

@@ -38,6 +38,8 @@ public final class BackupFile {
 
         default void credential(CredentialHash hash) {}
 
+        default void renewalKey(ByteString key) {}
+
         default void entry(AuditEntry entry) {}
     }
 

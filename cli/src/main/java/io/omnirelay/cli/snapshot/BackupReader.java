@@ -68,7 +68,12 @@ final class BackupReader {
                     records += part.getRecords().getRecordsCount();
                     part.getRecords().getRecordsList().forEach(reader::record);
                 }
-                case CREDENTIALS -> part.getCredentials().getHashesList().forEach(reader::credential);
+                case CREDENTIALS -> {
+                    part.getCredentials().getHashesList().forEach(reader::credential);
+                    if (!part.getCredentials().getRenewalKey().isEmpty()) {
+                        reader.renewalKey(part.getCredentials().getRenewalKey());
+                    }
+                }
                 case HISTORY -> {
                     for (AuditEntry entry : part.getHistory().getEntriesList()) {
                         boolean jumps = entry.getRevision() > revision && BackupFile.replacesRecords(entry);

@@ -81,6 +81,14 @@ public final class BackupWriter {
         credentials.add(hash);
     }
 
+    /** Like {@link #credential}. */
+    public void renewalKey(ByteString key) throws IOException {
+        records.flush();
+        write(BackupPart.newBuilder()
+                .setCredentials(BackupCredentials.newBuilder().setRenewalKey(key))
+                .build());
+    }
+
     /** All records and credentials come before the first entry. */
     public void entry(AuditEntry entry) throws IOException {
         records.flush();

@@ -32,6 +32,13 @@ public final class RecoveryInput {
     private RecoverLoad.Builder part = RecoverLoad.newBuilder();
     private int partBytes;
     private long tokensLost;
+    private ByteString renewalKey = ByteString.EMPTY;
+
+    /**
+     * @param tokensLost the number of tokens that are left out, because their hashes are unknown
+     * @param renewalKey empty if no file has it
+     */
+    public record Result(long tokensLost, ByteString renewalKey) {}
 
     private RecoveryInput(OutputStream out, List<String> fileHashes) {
         this.out = out;
@@ -41,9 +48,8 @@ public final class RecoveryInput {
     /**
      * @param point      at the end of its file
      * @param fileHashes of the tokens in the access file, in hex; a backup may lack them
-     * @return the number of tokens that are left out, because their hashes are unknown
      */
-    public static long write(RestorePoint point, List<String> fileHashes, Path target) throws IOException {
+    public static Result write(RestorePoint point, List<String> fileHashes, Path target) throws IOException {
         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(target))) {
             return new RecoveryInput(out, fileHashes).write(point);
         } catch (UncheckedIOException e) {
@@ -51,13 +57,18 @@ public final class RecoveryInput {
         }
     }
 
-    private long write(RestorePoint point) {
+    private Result write(RestorePoint point) {
         // The newest file lacks the hashes if it was saved without mesh.admin.
         for (BackupFile file : point.history().auditFiles(point.file())) {
             file.read(new BackupFile.Reader() {
                 @Override
                 public void credential(CredentialHash hash) {
                     hashes.put(hash.getKind() + " " + hash.getId(), hash);
+                }
+
+                @Override
+                public void renewalKey(ByteString key) {
+                    renewalKey = key;
                 }
 
                 @Override
@@ -80,7 +91,7 @@ public final class RecoveryInput {
         flush();
         used.forEach(hash -> add(hash, () -> part.addHashes(hash)));
         flush();
-        return tokensLost;
+        return new Result(tokensLost, renewalKey);
     }
 
     private Optional<CredentialHash> hashOf(RegistryRecord record) {

@@ -14,6 +14,7 @@ import io.meshkit.domain.validation.Check;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.v1.Binding;
 import io.meshkit.v1.DeniedAttempt;
+import io.meshkit.v1.RecordAuthoritiesRequest;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.SeedAccessRequest;
@@ -28,6 +29,10 @@ public final class SystemHandlers {
     public static List<CommandHandler<?>> all() {
         return List.of(
                 new Own<>(SeedAccessRequest.getDefaultInstance(), SystemHandlers::checkSeed, SystemHandlers::seed),
+                new Own<>(
+                        RecordAuthoritiesRequest.getDefaultInstance(),
+                        (request, check) -> {},
+                        RecordedAuthorities::record),
                 new Own<>(
                         RecordDenialsRequest.getDefaultInstance(),
                         SystemHandlers::checkDenials,

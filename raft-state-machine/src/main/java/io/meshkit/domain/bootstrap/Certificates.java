@@ -112,6 +112,21 @@ final class Certificates {
         return good;
     }
 
+    /** When the certificate itself expires, even if a recovery has extended its record. */
+    static Timestamp ownExpiry(WorkloadCertificate certificate) {
+        return certificate.hasOriginalExpiresAt() ? certificate.getOriginalExpiresAt() : certificate.getExpiresAt();
+    }
+
+    /** In whole seconds, like the expiry, so that the lifetime stays the same across renewals. */
+    static long lifetimeMs(WorkloadCertificate certificate) {
+        return (ownExpiry(certificate).getSeconds() - certificate.getIssuedAt().getSeconds()) * 1000;
+    }
+
+    /** Certificates of older versions do not record this limit; their own lifetime is used instead. */
+    static long lifetimeMaxMs(WorkloadCertificate certificate) {
+        return certificate.hasLifetimeMax() ? Times.ms(certificate.getLifetimeMax()) : lifetimeMs(certificate);
+    }
+
     /** Truncated to whole seconds, as in certificates. */
     static Timestamp end(long unixMs) {
         return Timestamp.newBuilder().setSeconds(Math.floorDiv(unixMs, 1000L)).build();

@@ -66,8 +66,7 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
         }
         Lifetime lifetime = new Lifetime(
                 request.hasLifetime() ? request.getLifetime() : null,
-                // Certificates of older versions do not record this limit; their own lifetime is used instead.
-                current.hasLifetimeMax() ? Times.ms(current.getLifetimeMax()) : lifetimeMs(current),
+                Certificates.lifetimeMaxMs(current),
                 "the certificate's join token allowed",
                 // No policy allowed those of the first members either, and none may end the quorum.
                 current.getTokenId().isEmpty()
@@ -78,14 +77,15 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
                                 current.getRole(),
                                 current.getClusterId(),
                                 current.getEnvironment()));
+        String serial = LostRenewals.serial(context.view(), request.getSerial(), current, request.getPublicKeySha256());
         ErrorDetail unfit = end(context, current);
         if (unfit == null) {
             unfit = lifetime.refusal();
         }
         if (unfit == null) {
-            unfit = Certificates.refusal(context, request.getSerial(), current.getSpiffeId());
+            unfit = Certificates.refusal(context, serial, current.getSpiffeId());
         }
-        return unfit == null ? renew(context, request, current, lifetime) : new Reply.Rejected(unfit);
+        return unfit == null ? renew(context, request, serial, current, lifetime) : new Reply.Rejected(unfit);
     }
 
     /** The record of the caller's certificate; of a first member's, which has none, what it says. Null: neither. */
@@ -123,22 +123,20 @@ public final class RenewCertificateHandler implements CommandHandler<RenewCertif
                 : null;
     }
 
-    /** In whole seconds, like the expiry, so that the lifetime stays the same across renewals. */
-    private static long lifetimeMs(WorkloadCertificate certificate) {
-        return (certificate.getExpiresAt().getSeconds()
-                        - certificate.getIssuedAt().getSeconds())
-                * 1000;
-    }
-
     private static Reply renew(
-            CommandContext context, RenewCertificateRequest request, WorkloadCertificate current, Lifetime lifetime) {
+            CommandContext context,
+            RenewCertificateRequest request,
+            String serial,
+            WorkloadCertificate current,
+            Lifetime lifetime) {
         WorkloadCertificate.Builder next = current.toBuilder()
-                .setSerial(request.getSerial())
+                .setSerial(serial)
                 .setMeta(RecordMeta.newBuilder().putAllLabels(current.getMeta().getLabelsMap()))
                 .setPublicKeySha256(request.getPublicKeySha256())
                 .setIssuedAt(context.time())
-                .setExpiresAt(Certificates.end(context.timeMs() + lifetime.ms(lifetimeMs(current))))
+                .setExpiresAt(Certificates.end(context.timeMs() + lifetime.ms(Certificates.lifetimeMs(current))))
                 .setRenewedFrom(current.getSerial())
+                .clearOriginalExpiresAt()
                 .clearIssuedByQuorum();
         if (context.mayShareCredentials()) {
             next.setJoinedAt(CertificateCopies.joinedAt(current));

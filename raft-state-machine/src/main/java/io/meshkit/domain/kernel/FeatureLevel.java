@@ -62,6 +62,12 @@ public final class FeatureLevel {
     /** Stored deadlines follow log time when it is moved back. */
     public static final int DEADLINES = 4;
 
+    /** The state records the current and the retired CAs. */
+    public static final int RECORDED_AUTHORITIES = 4;
+
+    /** A recovered quorum can tell from a certificate's serial number that the lost quorum has renewed it. */
+    public static final int VERIFIABLE_RENEWALS = 4;
+
     /** The highest level that this version supports. Levels 1 to 3 are released and must not change. */
     public static final int NEWEST = 4;
 

@@ -3,6 +3,7 @@ package io.meshkit.domain.query;
 import com.google.protobuf.ByteString;
 import io.meshkit.domain.QueryResult;
 import io.meshkit.domain.StateMeta;
+import io.meshkit.domain.bootstrap.LostRenewals;
 import io.meshkit.domain.kernel.StateRows;
 import io.meshkit.domain.records.CredentialHashes;
 import io.meshkit.domain.rows.Bytes;
@@ -66,6 +67,9 @@ public final class StateQueries {
     private static QueryResult credentials(StoreView view, ListCredentialHashesRequest request, Check check) {
         ListCredentialHashesResponse.Builder page = ListCredentialHashesResponse.newBuilder()
                 .addAllHashes(CredentialHashes.list(view, request.getAfterKey(), HASHES_PER_PAGE));
+        if (request.getAfterKey().isEmpty()) {
+            page.setRenewalKey(LostRenewals.key(view));
+        }
         if (page.getHashesCount() == HASHES_PER_PAGE) {
             page.setNextKey(CredentialHashes.key(page.getHashesList().getLast()));
         }

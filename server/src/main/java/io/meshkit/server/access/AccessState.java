@@ -7,7 +7,6 @@ import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.access.Grants;
 import io.meshkit.domain.kernel.Caller;
 import io.meshkit.domain.kernel.RecordKind;
-import io.meshkit.domain.records.CertificateKind;
 import io.meshkit.domain.records.JoinTokenKind;
 import io.meshkit.domain.records.RecordKinds;
 import io.meshkit.domain.records.TokenKind;
@@ -165,12 +164,10 @@ public final class AccessState implements ApplyListener {
         }
     }
 
-    /** Whether this node knows that the registry has issued the certificate to the SPIFFE id. */
-    public boolean hasIssued(String serial, String spiffeId) {
+    /** As {@link IssuedCertificates#recordOf}, by what this node knows. */
+    public Optional<String> recordOf(WorkloadCertificate shown) {
         try (StoreSnapshot view = replica.snapshot()) {
-            WorkloadCertificate certificate =
-                    CertificateKind.CERTIFICATE.get(view, CertificateKind.CERTIFICATE.ref(serial));
-            return certificate != null && certificate.getSpiffeId().equals(spiffeId);
+            return IssuedCertificates.recordOf(view, shown);
         }
     }
 

@@ -1,5 +1,14 @@
 package io.meshkit.server.access;
 
+import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
+
+import com.google.protobuf.ByteString;
+import io.meshkit.domain.bootstrap.LostRenewals;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.storage.StoreView;
+import io.meshkit.v1.WorkloadCertificate;
+import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.Pem;
 import io.omnirelay.pki.QuorumAuthority;
 import java.io.IOException;
@@ -11,7 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BiPredicate;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,34 +34,70 @@ public final class IssuedCertificates {
 
     private final String quorumId;
     private final @Nullable Path authority;
-    private final BiPredicate<String, String> recorded;
+    private final boolean isRequired;
+    private final Function<WorkloadCertificate, Optional<String>> records;
     private final Set<X509Certificate> good = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param authority PEM of the workload CA, read for each certificate that is new, so that it can be replaced;
-     *                  null if none is configured
-     * @param recorded  whether the registry has issued a certificate with this serial number to this SPIFFE id
+     * @param authority  PEM of the workload CA, read for each certificate that is new, so that it can be replaced;
+     *                   null if none is configured
+     * @param isRequired false: a certificate without a record is accepted too
+     * @param records    as {@link #recordOf}
      */
-    public IssuedCertificates(String quorumId, @Nullable Path authority, BiPredicate<String, String> recorded) {
+    public IssuedCertificates(
+            String quorumId,
+            @Nullable Path authority,
+            boolean isRequired,
+            Function<WorkloadCertificate, Optional<String>> records) {
         this.quorumId = quorumId;
         this.authority = authority;
-        this.recorded = recorded;
+        this.isRequired = isRequired;
+        this.records = records;
     }
 
-    /** Whether the certificate is of another CA, or is recorded as issued to that SPIFFE id. */
-    boolean allows(X509Certificate certificate, String spiffeId) {
-        if (good.contains(certificate)) {
-            return true;
+    /** The serial number of the record that stands for the certificate: its own, or else that of its predecessor. */
+    static Optional<String> recordOf(StoreView view, WorkloadCertificate shown) {
+        WorkloadCertificate own = CERTIFICATE.get(view, CERTIFICATE.ref(shown.getSerial()));
+        if (own == null) {
+            return LostRenewals.predecessor(view, shown).map(WorkloadCertificate::getSerial);
         }
-        if (isOfAuthority(certificate)
-                && !recorded.test(certificate.getSerialNumber().toString(16), spiffeId)) {
-            return false;
+        // Serial numbers are no secret, so the key must match too.
+        return own.getSpiffeId().equals(shown.getSpiffeId())
+                        && own.getPublicKeySha256().equals(shown.getPublicKeySha256())
+                ? Optional.of(own.getSerial())
+                : Optional.empty();
+    }
+
+    /** The serial number under which the certificate counts; empty if it is refused. */
+    Optional<String> serial(X509Certificate certificate, String spiffeId) {
+        Optional<String> own = Optional.of(certificate.getSerialNumber().toString(16));
+        if (good.contains(certificate)) {
+            return own;
+        }
+        if (isOfAuthority(certificate)) {
+            Optional<String> recorded = records.apply(describe(certificate, spiffeId));
+            // A predecessor is not cached, because the certificate's own record may yet reach this node.
+            if (!recorded.equals(own) && (isRequired || recorded.isPresent())) {
+                return recorded;
+            }
         }
         if (good.size() >= KNOWN_MAX) {
             good.clear();
         }
         good.add(certificate);
-        return true;
+        return own;
+    }
+
+    private static WorkloadCertificate describe(X509Certificate certificate, String spiffeId) {
+        return WorkloadCertificate.newBuilder()
+                .setSerial(certificate.getSerialNumber().toString(16))
+                .setSpiffeId(spiffeId)
+                .setPublicKeySha256(ByteString.copyFrom(
+                        Bytes.sha256().digest(certificate.getPublicKey().getEncoded())))
+                .setIssuedAt(Times.timestamp(
+                        certificate.getNotBefore().getTime() + CertificateRequest.BEGINS_BEFORE.toMillis()))
+                .setExpiresAt(Times.timestamp(certificate.getNotAfter().getTime()))
+                .build();
     }
 
     private boolean isOfAuthority(X509Certificate certificate) {

@@ -43,12 +43,25 @@ public final class MtlsProvider implements AuthenticationProvider {
         String id = certificate
                 .spiffeId()
                 .orElseThrow(() -> new RefusedException("the certificate names no SPIFFE id, or more than one"));
-        if (issued != null && !issued.allows(certificate.certificate(), id)) {
-            throw new RefusedException(
-                    "the registry has not issued this certificate to " + id,
-                    "join with a token; if you did not sign it yourself, the workload CA's key may have been stolen");
+        Caller caller = callers.computeIfAbsent(certificate.certificate(), each -> caller(id, each));
+        if (issued == null) {
+            return Optional.of(caller);
         }
-        return Optional.of(callers.computeIfAbsent(certificate.certificate(), shown -> caller(id, shown)));
+        String serial = issued.serial(certificate.certificate(), id)
+                .orElseThrow(() -> new RefusedException(
+                        "the registry has not issued this certificate to " + id,
+                        "join with a token; either a recovery has lost its record, or somebody else has signed it"
+                                + " with the workload CA's key"));
+        Credential shown = caller.credential();
+        return Optional.of(
+                serial.equals(shown.getId())
+                        ? caller
+                        : new Caller(
+                                id,
+                                shown.toBuilder()
+                                        .setId(serial)
+                                        .setPresentedSerial(shown.getId())
+                                        .build()));
     }
 
     private static Caller caller(String id, X509Certificate certificate) {

@@ -3,6 +3,7 @@ package io.meshkit.server.bootstrap;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.meshkit.api.RegistryException;
+import io.meshkit.domain.access.RecordedAuthorities;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.domain.policies.PolicyHandlers;
 import io.meshkit.internal.v1.IssuingKey;
@@ -13,12 +14,11 @@ import io.meshkit.server.config.ServerConfig;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.verbs.waiting.Waits;
 import io.meshkit.storage.StoreSnapshot;
-import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityKind;
+import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.MemberAuthorities;
 import io.meshkit.v1.PolicyRequirement;
 import java.io.IOException;
-import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps this member's CAs and issuing keys in step with those of the other members, so that they outlive every single
- * member. A member trusts each successor of a CA that another member trusts, drops the CAs that another member has
- * retired, and fetches the key of the newest issuing CA. Generations only grow, so a member with old files catches up
- * and cannot bring a retired CA back. Thread: any number; blocks.
+ * Keeps this member's CAs and issuing keys in step with the replicated state and with the other members, so that they
+ * outlive every single member. A member trusts each successor of a CA that is recorded or that another member trusts,
+ * drops the retired CAs, and fetches the key of the newest issuing CA. Generations only grow, so a member with old files
+ * catches up and cannot bring a retired CA back. Thread: any number; blocks.
  */
 public final class Authorities {
     private static final Logger LOG = LoggerFactory.getLogger(Authorities.class);
@@ -47,6 +47,7 @@ public final class Authorities {
     private final Supplier<List<Member>> members;
     private final OwnAuthorities own;
     private final AuthorityCalls calls;
+    private final AuthorityRecorder recorder;
     private final AtomicLong wakeUps = new AtomicLong();
     private volatile Optional<CurrentIssuer> memberIssuer = Optional.empty();
     private volatile List<String> problems = List.of();
@@ -62,6 +63,7 @@ public final class Authorities {
         this.members = members;
         this.own = own;
         this.calls = calls;
+        this.recorder = new AuthorityRecorder(replica);
     }
 
     OwnAuthorities own() {
@@ -83,6 +85,11 @@ public final class Authorities {
                     .distinct()
                     .toList();
         }
+    }
+
+    /** The CAs that the replicated state has recorded. */
+    List<AuthorityRecord> recorded() {
+        return recorder.recorded();
     }
 
     /** The current member CA, as of the last synchronization. */
@@ -151,10 +158,17 @@ public final class Authorities {
             return;
         }
         List<MemberAuthorities> reports = reports(false);
+        List<AuthorityRecord> known = recorder.recorded();
+        for (MemberAuthorities report : reports) {
+            known = RecordedAuthorities.merge(known, AuthorityRecorder.records(report));
+        }
         List<String> failures = new ArrayList<>();
         for (CaKind kind : CaKind.values()) {
             try {
-                followTrust(kind, reports);
+                // If no member has any CA of the kind, the operator has replaced them with their own.
+                if (reports.stream().flatMap(kind::in).anyMatch(each -> each.getGeneration() > 0)) {
+                    followTrust(kind, known);
+                }
                 if (kind.authority.isOnNodes()) {
                     followKey(kind, reports);
                 }
@@ -162,38 +176,31 @@ public final class Authorities {
                 failures.add("the " + kind.noun + " cannot be updated: " + e.getMessage());
             }
         }
+        try {
+            recorder.record(own.report(false));
+        } catch (RegistryException e) {
+            failures.add("the CAs cannot be recorded in the replicated state: " + e.getMessage());
+        }
         failures.stream().filter(failure -> !problems.contains(failure)).forEach(LOG::warn);
         problems = List.copyOf(failures);
     }
 
-    private void followTrust(CaKind kind, List<MemberAuthorities> reports) throws IOException {
-        int oldest = reports.stream()
-                .mapToInt(report -> kind.in(report)
-                        .mapToInt(Authority::getGeneration)
-                        .filter(generation -> generation > 0)
-                        .min()
-                        .orElse(1))
-                .max()
-                .orElse(1);
-        // Reports may be older than a retirement on this member.
+    private void followTrust(CaKind kind, List<AuthorityRecord> known) throws IOException {
+        // What is known may be older than a retirement on this member.
         int ownOldest = kind.files(config).getLast().authorities().stream()
                 .mapToInt(ca -> kind.generation(config, ca))
                 .min()
                 .orElse(1);
-        int from = Math.max(2, Math.max(oldest, ownOldest));
-        List<X509Certificate> successors = reports.stream()
-                .flatMap(kind::in)
-                .map(Authority::getCertificate)
-                .distinct()
-                .map(OwnAuthorities::parse)
-                .filter(ca -> kind.generation(config, ca) >= from)
-                .sorted(Comparator.comparingInt(ca -> kind.generation(config, ca)))
-                .toList();
-        for (X509Certificate successor : successors) {
-            own.trust(kind, successor);
+        for (AuthorityRecord each : known) {
+            if (each.getKind() == kind.proto
+                    && each.getGeneration() >= Math.max(2, ownOldest)
+                    && !each.getCertificate().isEmpty()) {
+                own.trust(kind, OwnAuthorities.parse(each.getCertificate()));
+            }
         }
-        if (oldest > 1) {
-            own.retireBefore(kind, oldest);
+        int retired = RecordedAuthorities.retiredUpTo(known, kind.proto);
+        if (retired > 0) {
+            own.retireBefore(kind, retired + 1);
         }
     }
 

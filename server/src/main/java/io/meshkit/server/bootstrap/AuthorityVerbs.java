@@ -40,6 +40,7 @@ public record AuthorityVerbs(
                 (request, principal, deadline) -> ListAuthoritiesResponse.newBuilder()
                         .setQuorumId(config.clusterId().toString())
                         .addAllMembers(authorities.reports(false))
+                        .addAllRecorded(authorities.recorded())
                         .build(),
                 NodeVerbs.name(GetServerTrustRequest.getDefaultInstance()),
                 (request, principal, deadline) -> GetServerTrustResponse.newBuilder()

@@ -57,13 +57,16 @@ final class ClientPortCertificate {
                 : Optional.of(files.read()).filter(this::isOurs);
     }
 
-    /** Whether it was made with the quorum, or is an earlier one that the registry has issued. */
+    /** Whether the command line has made it, or it is an earlier one that the registry has issued. */
     private boolean isOurs(X509Certificate shown) {
         boolean ofThisNode = PeerIdentity.of(shown)
                 .spiffeId()
                 .filter(config.spiffeId(config.node())::equals)
                 .isPresent();
-        if (!ofThisNode || QuorumAuthority.CLIENTS.hasIssued(shown) || ProvisionalCertificate.isOne(shown)) {
+        if (!ofThisNode
+                || QuorumAuthority.CLIENTS.hasIssued(shown)
+                || QuorumAuthority.MEMBERS.hasIssued(shown)
+                || ProvisionalCertificate.isOne(shown)) {
             return ofThisNode;
         }
         try (StoreSnapshot view = replica.snapshot()) {

@@ -13,6 +13,7 @@ import io.meshkit.server.verbs.Minting.Minted;
 import io.meshkit.server.verbs.Minting.Minter;
 import io.meshkit.server.verbs.NodeVerbs;
 import io.meshkit.v1.Attestation;
+import io.meshkit.v1.Credential;
 import io.meshkit.v1.JoinRequest;
 import io.meshkit.v1.JoinResponse;
 import io.meshkit.v1.NodeEndpoint;
@@ -137,7 +138,9 @@ public final class Joins {
         }
         // A workload that joined in another region keeps that region's trust domain.
         String joined = SpiffePaths.trustDomain(principal.name());
-        return renew(request, joined, principal.caller().credential().getId(), null, issuer.ready());
+        Credential shown = principal.caller().credential();
+        String serial = shown.getPresentedSerial().isEmpty() ? shown.getId() : shown.getPresentedSerial();
+        return renew(request, joined, serial, null, issuer.ready());
     }
 
     /**

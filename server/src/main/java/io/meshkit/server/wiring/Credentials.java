@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The kinds of credential that callers may present.
@@ -40,12 +39,10 @@ record Credentials(List<AuthenticationProvider> providers, Optional<JwtKeys> jwt
         return new Credentials(List.copyOf(providers), jwtKeys);
     }
 
-    private static @Nullable IssuedCertificates issued(ServerConfig config, AccessState access) {
+    private static IssuedCertificates issued(ServerConfig config, AccessState access) {
         ServerConfig.Bootstrap bootstrap = config.bootstrap();
-        return !bootstrap.issuedOnly()
-                ? null
-                : new IssuedCertificates(
-                        config.clusterId().toString(), bootstrap.issuerCertificate(), access::hasIssued);
+        return new IssuedCertificates(
+                config.clusterId().toString(), bootstrap.issuerCertificate(), bootstrap.issuedOnly(), access::recordOf);
     }
 
     /** Whether there is an issuer does not change while the node runs. */

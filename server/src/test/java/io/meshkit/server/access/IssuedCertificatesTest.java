@@ -3,8 +3,16 @@ package io.meshkit.server.access;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
+import com.google.protobuf.ByteString;
+import io.meshkit.domain.records.CertificateKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
 import io.meshkit.server.access.AuthenticationProvider.RefusedException;
 import io.meshkit.server.clock.NodeClock;
+import io.meshkit.storage.OrderedStore;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.v1.WorkloadCertificate;
 import io.omnirelay.pki.CertificateAuthority;
 import io.omnirelay.pki.CertificateRequest;
 import io.omnirelay.pki.PeerIdentity;
@@ -13,8 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +33,7 @@ class IssuedCertificatesTest {
     @TempDir
     Path directory;
 
-    /** Serial number → SPIFFE id. */
-    private final Map<String, String> recorded = new HashMap<>();
-
+    private final OrderedStore store = MemoryStore.create(Tables.ALL);
     private final CertificateAuthority workloads = CertificateAuthority.create("workloads", DAY);
     private final CertificateAuthority clients = CertificateAuthority.create("workloads", DAY);
     private MtlsProvider provider;
@@ -39,7 +43,7 @@ class IssuedCertificatesTest {
         Path file = Files.writeString(
                 directory.resolve("issuer.pem"), workloads.root().certificatePem());
         provider = new MtlsProvider(
-                new IssuedCertificates("mesh", file, (serial, spiffeId) -> spiffeId.equals(recorded.get(serial))),
+                new IssuedCertificates("mesh", file, true, shown -> IssuedCertificates.recordOf(store, shown)),
                 NodeClock.system());
     }
 
@@ -48,7 +52,16 @@ class IssuedCertificatesTest {
     }
 
     private void record(X509Certificate certificate, String spiffeId) {
-        recorded.put(certificate.getSerialNumber().toString(16), spiffeId);
+        String serial = certificate.getSerialNumber().toString(16);
+        WorkloadCertificate record = WorkloadCertificate.newBuilder()
+                .setSerial(serial)
+                .setSpiffeId(spiffeId)
+                .setPublicKeySha256(ByteString.copyFrom(
+                        Bytes.sha256().digest(certificate.getPublicKey().getEncoded())))
+                .build();
+        WriteBatch batch = new WriteBatch();
+        batch.put(Tables.RECORDS, CertificateKind.CERTIFICATE.ref(serial).key(), record.toByteArray());
+        store.write(batch);
     }
 
     private String authenticate(X509Certificate certificate) throws RefusedException {
@@ -70,6 +83,21 @@ class IssuedCertificatesTest {
         X509Certificate issued = certificate(workloads, WORKLOAD);
         record(issued, WORKLOAD);
         assertThat(authenticate(issued)).isEqualTo(WORKLOAD);
+    }
+
+    @Test
+    void copyOfARecordedCertificate_forAnotherKey_isRefused() throws Exception {
+        X509Certificate issued = certificate(workloads, WORKLOAD);
+        record(issued, WORKLOAD);
+        X509Certificate copy = workloads.certify(
+                CertificateAuthority.newKeys().getPublic(),
+                CertificateRequest.forClient("x", WORKLOAD, DAY),
+                issued.getSerialNumber(),
+                issued.getNotBefore().toInstant(),
+                issued.getNotAfter().toInstant());
+
+        assertThat(catchThrowableOfType(RefusedException.class, () -> authenticate(copy)))
+                .hasMessageContaining("has not issued this certificate");
     }
 
     @Test

@@ -1,5 +1,7 @@
 package io.meshkit.server.bootstrap;
 
+import static io.meshkit.v1.AuthorityRecord.State.STATE_ISSUING;
+import static io.meshkit.v1.AuthorityRecord.State.STATE_RETIRED;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.assertj.core.api.Assertions.tuple;
@@ -14,6 +16,7 @@ import io.meshkit.v1.ActionPolicy;
 import io.meshkit.v1.AuditServiceGrpc;
 import io.meshkit.v1.Authority;
 import io.meshkit.v1.AuthorityKind;
+import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.AuthorityServiceGrpc;
 import io.meshkit.v1.ListAuditRequest;
 import io.meshkit.v1.ListAuthoritiesRequest;
@@ -90,6 +93,7 @@ class AuthoritiesTest {
                 .allSatisfy(report -> assertThat(CaKind.MEMBER.in(report))
                         .extracting(Authority::getCertificate, Authority::getIssues)
                         .containsExactly(tuple(next.certificatePem(), true)));
+        Await.until("the state records the rotation", () -> recorded().equals(List.of(STATE_RETIRED, STATE_ISSUING)));
         assertThat(as(AuditServiceGrpc.newBlockingStub(quorum.channel(FIRST)))
                         .listAudit(ListAuditRequest.getDefaultInstance())
                         .toString())
@@ -165,6 +169,17 @@ class AuthoritiesTest {
         return as(AuthorityServiceGrpc.newBlockingStub(quorum.channel(FIRST)))
                 .listAuthorities(ListAuthoritiesRequest.getDefaultInstance())
                 .getMembersList();
+    }
+
+    /** The states of the member CAs, oldest first. */
+    private List<AuthorityRecord.State> recorded() {
+        return as(AuthorityServiceGrpc.newBlockingStub(quorum.channel(FIRST)))
+                .listAuthorities(ListAuthoritiesRequest.getDefaultInstance())
+                .getRecordedList()
+                .stream()
+                .filter(each -> each.getKind() == MEMBER)
+                .map(AuthorityRecord::getState)
+                .toList();
     }
 
     private List<String> issuers() {

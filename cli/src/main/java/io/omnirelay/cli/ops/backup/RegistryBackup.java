@@ -6,11 +6,14 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.client.AuditChain;
 import io.meshkit.v1.AuditServiceGrpc;
+import io.meshkit.v1.AuthorityRecord;
+import io.meshkit.v1.AuthorityServiceGrpc;
 import io.meshkit.v1.BackupHeader;
 import io.meshkit.v1.CredentialHash;
 import io.meshkit.v1.GetAuditEntryRequest;
 import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.GetStateHashResponse;
+import io.meshkit.v1.ListAuthoritiesRequest;
 import io.meshkit.v1.ListCredentialHashesRequest;
 import io.meshkit.v1.ListCredentialHashesResponse;
 import io.meshkit.v1.QuorumServiceGrpc;
@@ -169,9 +172,25 @@ final class RegistryBackup {
                 .setTime(Timestamps.fromMillis(nowMs))
                 .setSequence(Math.max(nowMs, start.lastSequence() + 1))
                 .setRecordDigest(state.getRecordDigest())
+                // A node that reports no digest is too old to rotate its CAs.
+                .addAllAuthorities(state.getRecordDigest().isEmpty() ? List.of() : authorities())
                 .setCounters(state.getCounters().toBuilder()
                         .setRevision(stateRevision)
                         .setTime(Timestamps.fromMillis(nowMs)));
+    }
+
+    private List<AuthorityRecord> authorities() {
+        try {
+            return KnownAuthorities.of(session.call(
+                    AuthorityServiceGrpc.getListAuthoritiesMethod(), ListAuthoritiesRequest.getDefaultInstance()));
+        } catch (RegistryException e) {
+            if (e.code() != ErrorCode.FORBIDDEN) {
+                throw e;
+            }
+            err.println("warning: the backup does not list the CAs, because this credential may not call"
+                    + " ListAuthorities. A recovery from it may not notice that its keys are out of date.");
+            return List.of();
+        }
     }
 
     private void writeRest(BackupWriter writer, PrintStream out, BackupHeader header) throws IOException {
@@ -207,6 +226,9 @@ final class RegistryBackup {
                 }
                 warnOfHashes("that needs mesh.admin");
                 return;
+            }
+            if (!page.getRenewalKey().isEmpty()) {
+                writer.renewalKey(page.getRenewalKey());
             }
             for (CredentialHash hash : page.getHashesList()) {
                 writer.credential(hash);

@@ -47,7 +47,8 @@ public record ExpiredCertificates(Layout layout) {
         if (!ours || Instant.now().isBefore(expired.getNotAfter().toInstant())) {
             return;
         }
-        CertificateAuthority issuer = new LostFiles(layout).authority(authority);
+        CertificateAuthority issuer =
+                authority.equals("ca") ? Issuers.forServers(layout) : new LostFiles(layout).authority(authority);
         PeerIdentity identity = PeerIdentity.of(expired);
         Credential next = issuer.issue(CertificateRequest.forNode(
                 node, identity.hosts(), identity.spiffeId().orElse(null), QuorumFiles.VALIDITY));

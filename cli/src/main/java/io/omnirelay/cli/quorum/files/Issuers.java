@@ -21,13 +21,22 @@ record Issuers(CertificateAuthority workloads, CertificateAuthority members) {
                 QuorumAuthority.MEMBERS.create(clusterId, QuorumFiles.CA_VALIDITY));
     }
 
-    /** Whether the directory has both keys. */
-    static boolean areIn(Path tls) {
-        return Files.exists(tls.resolve(WORKLOADS + ".key")) && Files.exists(tls.resolve(MEMBERS + ".key"));
-    }
-
-    static Issuers load(Path tls) throws IOException {
-        return new Issuers(authority(tls, WORKLOADS), authority(tls, MEMBERS));
+    /**
+     * The CA that signs a node's certificate for clients. A rotation of the client CA does not reach the clients with
+     * tokens, so from then on only the member CA is trusted by all of them.
+     */
+    static CertificateAuthority forServers(Layout layout) throws IOException {
+        CertificateAuthority clients = authority(layout.tls(), "ca");
+        X509Certificate root = clients.root().certificate();
+        int generation = QuorumAuthority.CLIENTS
+                .quorumId(root)
+                .map(id -> QuorumAuthority.CLIENTS.generation(id, root))
+                .orElse(0);
+        if (generation <= 1 || !Files.exists(layout.tls(MEMBERS + ".key"))) {
+            return clients;
+        }
+        CertificateAuthority members = authority(layout.tls(), MEMBERS);
+        return CaFiles.read(layout.tls("ca.pem")).contains(members.root().certificate()) ? members : clients;
     }
 
     /** The CA whose certificate and key are {@code NAME.pem} and {@code NAME.key} in the directory. */

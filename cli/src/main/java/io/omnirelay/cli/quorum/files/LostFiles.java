@@ -66,7 +66,8 @@ public record LostFiles(Layout layout) {
         SecretFiles.createDirectories(fresh.resolve("log"));
         copyShared(layout.node(model).resolve("tls"), tls);
         String example = Files.readString(layout.config(model));
-        QuorumFiles.certify(tls, node, List.of(), clusterId(example), authority("ca"), authority("raft-ca"));
+        QuorumFiles.certify(
+                tls, node, List.of(), clusterId(example), Issuers.forServers(layout), authority("raft-ca"));
         SecretFiles.write(fresh.resolve("server.yaml"), configOf(node, example));
         Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
     }
@@ -76,7 +77,7 @@ public record LostFiles(Layout layout) {
         try (Stream<Path> files = Files.list(from)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 // Files that begin with a dot belong to the model's own certificate, once it has been renewed.
-                if (!file.getFileName().toString().matches("(server|raft)\\.(pem|key)|\\..*")) {
+                if (!file.getFileName().toString().matches("(server|raft|member)\\.(pem|key)|\\..*")) {
                     SecretFiles.write(to.resolve(file.getFileName()), Files.readString(file));
                 }
             }

@@ -11,18 +11,10 @@ import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The CAs and keys in an administrator's directory, as a rotation keeps them up to date. Every step can be repeated. */
 public record OperatorKeys(Layout layout, ClientContext context, QuorumAuthority kind, String quorumId) {
-
-    private String name() {
-        return switch (kind) {
-            case CLIENTS -> "ca";
-            case FIRST_MEMBERS -> "raft-ca";
-            case WORKLOADS -> "issuer";
-            case MEMBERS -> "member-issuer";
-        };
-    }
 
     /** The CA of the rotation in that directory. It is created and saved first if no rotation is in progress. */
     public Credential pending(Path directory, int generation) throws IOException {
@@ -45,25 +37,31 @@ public record OperatorKeys(Layout layout, ClientContext context, QuorumAuthority
         if (kind == QuorumAuthority.FIRST_MEMBERS || kind == QuorumAuthority.MEMBERS) {
             files.add(layout.tls("raft-ca.pem"));
         }
+        if (kind == QuorumAuthority.WORKLOADS) {
+            files.add(layout.tls(CaFiles.WORKLOAD_TRUST));
+        }
         return files.stream()
                 .filter(Files::exists)
                 .map(file -> new AuthorityFile(file, kind, quorumId))
                 .toList();
     }
 
-    public void trust(X509Certificate next) throws IOException {
+    /** @param trusted the CAs of this kind that the members trusted before */
+    public void trust(List<X509Certificate> trusted, X509Certificate next) throws IOException {
+        if (kind == QuorumAuthority.WORKLOADS) {
+            CaFiles.write(
+                    layout.tls(CaFiles.WORKLOAD_TRUST),
+                    Stream.concat(trusted.stream(), Stream.of(next)).distinct().toList());
+        }
         for (AuthorityFile file : trustFiles()) {
             file.add(next);
         }
     }
 
-    /** Keeps the new key. A key that the nodes have is kept only in place of a former copy. */
+    /** Keeps the new key, which a recovery needs. */
     public void keep(Credential next) throws IOException {
-        Path key = layout.tls(name() + ".key");
-        Path certificate = layout.tls(name() + ".pem");
-        if (kind.isOnNodes() && !Files.exists(key)) {
-            return;
-        }
+        Path key = layout.tls(CaFiles.name(kind) + ".key");
+        Path certificate = layout.tls(CaFiles.name(kind) + ".pem");
         if (kind.isOnNodes() || !Files.exists(certificate)) {
             QuorumFiles.write(certificate, next.certificatePem());
         }

@@ -192,13 +192,13 @@ public final class QuorumFiles {
             NodeSpec node,
             List<String> sharedHosts,
             String clusterId,
-            CertificateAuthority clientCa,
+            CertificateAuthority serverCa,
             CertificateAuthority raftCa)
             throws IOException {
         String spiffeId = "spiffe://" + clusterId + "/node/" + node.node();
         List<String> hosts = List.of(node.host());
         List<String> names = Stream.concat(hosts.stream(), sharedHosts.stream()).toList();
-        Credential server = clientCa.issue(CertificateRequest.forServer(node.node(), names, spiffeId, VALIDITY));
+        Credential server = serverCa.issue(CertificateRequest.forServer(node.node(), names, spiffeId, VALIDITY));
         Credential raft = raftCa.issue(CertificateRequest.forNode(node.node(), hosts, spiffeId, VALIDITY));
         write(tls.resolve("server.pem"), server.certificatePem());
         write(tls.resolve("server.key"), server.privateKeyPem());

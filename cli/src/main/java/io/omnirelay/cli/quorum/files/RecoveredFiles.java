@@ -1,9 +1,10 @@
 package io.omnirelay.cli.quorum.files;
 
 import io.meshkit.client.ClientContext;
-import io.omnirelay.pki.CertificateAuthority;
+import io.meshkit.v1.AuthorityRecord;
 import io.omnirelay.pki.PeerIdentity;
 import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -58,36 +58,66 @@ public final class RecoveredFiles {
         new NodeMarks(layout).nodes().stream().map(layout::node).forEach(models::add);
     }
 
+    /** What the files at hand say about the CAs. */
+    public List<AuthorityRecord> foundAuthorities() throws IOException {
+        return found().records();
+    }
+
+    private FoundAuthorities found() {
+        return new FoundAuthorities(layout, models, context.clusterId());
+    }
+
     /** What could not be carried over. */
     public List<String> warnings() {
         return warnings;
     }
 
-    public Path data(String node) {
+    /** Creates the node's directory, and returns the path for its data. */
+    public Path data(String node) throws IOException {
+        SecretFiles.createDirectories(staged.node(node));
         return Layout.directoryOf(staged.identity(node));
     }
 
     /**
+     * @param authorities one line for each kind of CA
+     * @param problems    why some credentials would stop working, as full sentences
+     */
+    public record Trust(List<String> authorities, List<String> problems) {}
+
+    /**
      * Prepares everything but the data directories.
      *
-     * @return when the new members' certificates begin
+     * @param authorities the current and the retired CAs
+     * @throws io.meshkit.api.RegistryException PRECONDITION_FAILED if the keys at hand are out of date
      */
-    public Instant prepare(List<String> sharedHosts) throws IOException {
-        CertificateAuthority clientCa = Issuers.authority(layout.tls(), "ca");
-        CertificateAuthority raftCa = Issuers.authority(layout.tls(), "raft-ca");
-        Issuers issuers = issuers();
+    public Trust prepare(List<String> sharedHosts, List<AuthorityRecord> authorities) throws IOException {
+        RecoveredTrust trust = new RecoveredTrust(found(), authorities);
+        trust.writeShared(staged);
         List<String> names = sharedHosts.isEmpty() ? formerSharedHosts() : sharedHosts;
         for (NodeSpec node : nodes) {
             Path tls = staged.node(node.node()).resolve("tls");
-            issuers.give(tls, clientCa);
+            SecretFiles.createDirectories(tls);
             Optional<Path> model = models(node)
-                    .filter(each -> Issuers.areIn(each.resolve("tls")))
+                    .map(each -> each.resolve("tls"))
+                    .filter(each -> Files.exists(each.resolve("client-ca.pem")))
                     .findFirst();
             if (model.isPresent()) {
-                LostFiles.copyShared(model.get().resolve("tls"), tls);
+                LostFiles.copyShared(model.get(), tls);
             }
-            QuorumFiles.certify(tls, node, names, context.clusterId(), clientCa, raftCa);
-            QuorumFiles.write(staged.config(node.node()), config(node));
+            trust.writeNode(tls);
+            QuorumFiles.certify(
+                    tls,
+                    node,
+                    names,
+                    context.clusterId(),
+                    trust.serverSigner(),
+                    trust.signer(QuorumAuthority.FIRST_MEMBERS));
+            // A member whose configured key is missing would not accept the key of a rotation.
+            QuorumFiles.write(
+                    staged.config(node.node()),
+                    trust.canSign(QuorumAuthority.MEMBERS)
+                            ? config(node)
+                            : config(node).replaceFirst("(?m)^  member-issuer: .*\n", ""));
         }
         if (!Files.exists(layout.accessYaml())) {
             QuorumFiles.write(staged.accessYaml(), QuorumFiles.accessFile(context.clusterId()));
@@ -98,36 +128,11 @@ public final class RecoveredFiles {
         }
         // An empty data directory now means that a node has lost its data.
         QuorumFiles.write(staged.made(), "");
-        return certificate(staged.node(nodes.getFirst().node()).resolve("tls/raft.pem"))
-                .getNotBefore()
-                .toInstant();
+        return new Trust(trust.describe(), trust.problems());
     }
 
     private Stream<Path> models(NodeSpec node) {
         return Stream.concat(Stream.of(layout.node(node.node())), models.stream());
-    }
-
-    private Issuers issuers() throws IOException {
-        Optional<Path> kept = Stream.concat(Stream.of(layout.directory()), models.stream())
-                .map(directory -> directory.resolve("tls"))
-                .filter(Issuers::areIn)
-                .findFirst();
-        Issuers issuers = kept.isPresent() ? Issuers.load(kept.get()) : Issuers.create(context.clusterId());
-        if (!Issuers.areIn(layout.tls())) {
-            issuers.keep(staged);
-        }
-        if (kept.isEmpty()) {
-            for (String trust : List.of("ca.pem", "raft-ca.pem")) {
-                QuorumFiles.write(
-                        staged.tls(trust),
-                        Files.readString(layout.tls(trust))
-                                + issuers.members().root().certificatePem());
-            }
-            warnings.add("Neither " + layout.tls() + " nor a node's directory has issuer.key and member-issuer.key, so"
-                    + " the CAs for workloads and members are new. Workloads must join again, and all clients need the"
-                    + " new tls/ca.pem before the members renew their certificates.");
-        }
-        return issuers;
     }
 
     /** The names in a former certificate that are not those of a node. */

@@ -2,6 +2,7 @@ package io.omnirelay.cli.quorum.files;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AuthorityRecord;
 import io.meshkit.v1.RecoveryTask;
 import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.output.Streams;
@@ -23,11 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * What a quorum is recovered from.
  *
- * @param task     names the source, and has the counters of a backup
+ * @param task     names the source, and has the counters, the CAs and the renewal key of a backup
  * @param survivor a member's data directory; null if the source is a backup
  * @param warnings full sentences
+ * @param problems why some credentials would stop working, as full sentences
  */
-public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<String> warnings) {
+public record RecoverySource(
+        RecoveryTask task, @Nullable Path survivor, List<String> warnings, List<String> problems) {
     private static final Pattern TOKEN_HASH = Pattern.compile("token-sha256: *[\"']?([0-9a-fA-F]{64})");
 
     /**
@@ -44,8 +47,9 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
                 .orElse(null);
         RecoveryTask.Builder task = RecoveryTask.newBuilder().setClusterId(clusterId);
         List<String> warnings = new ArrayList<>(otherData(layout, survivor));
+        List<String> problems = new ArrayList<>();
         if (survivor != null) {
-            return new RecoverySource(task.setSurvivor(survivor.toString()).build(), survivor, warnings);
+            return new RecoverySource(task.setSurvivor(survivor.toString()).build(), survivor, warnings, problems);
         }
         if (Files.isDirectory(from) && BackupFolder.in(from).isEmpty()) {
             throw RegistryException.of(
@@ -66,10 +70,15 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
             }
             point.check();
             Path parts = scratch.resolve("backup");
-            long lost = RecoveryInput.write(point, accessFileHashes(layout), parts);
-            if (lost > 0) {
-                warnings.add("The backup has no hash for " + lost + " of its tokens. They must be issued again.");
+            RecoveryInput.Result input = RecoveryInput.write(point, accessFileHashes(layout), parts);
+            if (input.tokensLost() > 0) {
+                problems.add("The backup has no hash for " + input.tokensLost()
+                        + " of its tokens. They must be issued again.");
             }
+            task.addAllRecordedAuthorities(point.file().header().getAuthoritiesList())
+                    .addAllRecordedAuthorities(newestAuthorities(folder, clusterId))
+                    .getRenewalsBuilder()
+                    .setKey(input.renewalKey());
             long auditAfter =
                     point.history().auditFiles(point.file()).getFirst().header().getHistoryAfter();
             if (auditAfter > 0) {
@@ -80,7 +89,18 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
                     .getBeginBuilder()
                     .setCounters(point.file().header().getCounters());
         }
-        return new RecoverySource(task.build(), null, warnings);
+        return new RecoverySource(task.build(), null, warnings, problems);
+    }
+
+    /** A CA that was retired stays retired, even if the records come from an earlier backup. */
+    private static List<AuthorityRecord> newestAuthorities(BackupFolder folder, String clusterId) {
+        return folder.histories().stream()
+                .filter(history -> history.clusterId().equals(clusterId))
+                .flatMap(history -> history.files().reversed().stream())
+                .filter(file -> file.header().getAuthoritiesCount() > 0 && file.isIntact())
+                .findFirst()
+                .map(file -> file.header().getAuthoritiesList())
+                .orElse(List.of());
     }
 
     private static List<String> accessFileHashes(Layout layout) throws IOException {

@@ -1,0 +1,107 @@
+package io.omnirelay.cli.ops.backup;
+
+import io.meshkit.v1.Authority;
+import io.meshkit.v1.AuthorityKind;
+import io.meshkit.v1.AuthorityRecord;
+import io.meshkit.v1.AuthorityRecord.State;
+import io.meshkit.v1.ListAuthoritiesResponse;
+import io.meshkit.v1.MemberAuthorities;
+import io.omnirelay.pki.Fingerprints;
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Collects what files and members say about the CAs that omnirelay created for one quorum. A CA may be listed in several
+ * states; a recovery takes the latest. Not thread-safe.
+ */
+public final class KnownAuthorities {
+    private final String quorumId;
+    private final Set<AuthorityRecord> records = new LinkedHashSet<>();
+
+    public KnownAuthorities(String quorumId) {
+        this.quorumId = quorumId;
+    }
+
+    /** What the replicated state has recorded, and what the members' files say. */
+    public static List<AuthorityRecord> of(ListAuthoritiesResponse response) {
+        KnownAuthorities known = new KnownAuthorities(response.getQuorumId());
+        known.records.addAll(response.getRecordedList());
+        for (MemberAuthorities member : response.getMembersList()) {
+            List<X509Certificate> trusted = new ArrayList<>();
+            for (Authority each : member.getAuthoritiesList()) {
+                trusted.add(parse(each.getCertificate()));
+                if (each.getIssues()) {
+                    known.add(trusted.getLast(), State.STATE_ISSUING);
+                }
+            }
+            known.addTrustFile(trusted);
+        }
+        return known.list();
+    }
+
+    /** Parses a certificate that a node has encoded. */
+    public static X509Certificate parse(String pem) {
+        try {
+            return Pem.certificate(pem);
+        } catch (CertificateException e) {
+            throw new IllegalArgumentException("the certificate of a CA is damaged: " + e.getMessage(), e);
+        }
+    }
+
+    public static AuthorityKind proto(QuorumAuthority kind) {
+        return switch (kind) {
+            case CLIENTS -> AuthorityKind.AUTHORITY_KIND_CLIENT;
+            case FIRST_MEMBERS -> AuthorityKind.AUTHORITY_KIND_RAFT;
+            case WORKLOADS -> AuthorityKind.AUTHORITY_KIND_WORKLOAD;
+            case MEMBERS -> AuthorityKind.AUTHORITY_KIND_MEMBER;
+        };
+    }
+
+    /** Its CAs are trusted, and a generation before all of them is retired. */
+    public void addTrustFile(List<X509Certificate> trusted) {
+        trusted.forEach(each -> add(each, State.STATE_TRUSTED));
+        for (QuorumAuthority kind : QuorumAuthority.values()) {
+            trusted.stream()
+                    .mapToInt(each -> kind.generation(quorumId, each))
+                    .filter(generation -> generation > 0)
+                    .min()
+                    .ifPresent(oldest -> retireBefore(kind, oldest));
+        }
+    }
+
+    /** Ignores a CA of the operator's own, or of another quorum. */
+    public void add(X509Certificate authority, State state) {
+        for (QuorumAuthority kind : QuorumAuthority.values()) {
+            int generation = kind.generation(quorumId, authority);
+            if (generation > 0) {
+                records.add(record(kind, generation, state)
+                        .setSha256(Fingerprints.sha256(List.of(authority)))
+                        .setCertificate(Pem.encode(authority))
+                        .build());
+            }
+        }
+    }
+
+    public void retireBefore(QuorumAuthority kind, int generation) {
+        if (generation > 1) {
+            records.add(record(kind, generation - 1, State.STATE_RETIRED).build());
+        }
+    }
+
+    private static AuthorityRecord.Builder record(QuorumAuthority kind, int generation, State state) {
+        return AuthorityRecord.newBuilder()
+                .setKind(proto(kind))
+                .setGeneration(generation)
+                .setState(state);
+    }
+
+    public List<AuthorityRecord> list() {
+        return List.copyOf(records);
+    }
+}

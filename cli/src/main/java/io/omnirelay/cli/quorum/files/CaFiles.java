@@ -1,0 +1,52 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.omnirelay.pki.Pem;
+import io.omnirelay.pki.QuorumAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The names of the files of each kind of CA in a {@code tls/} directory. */
+final class CaFiles {
+    /** The trusted workload CAs, in the quorum's directory. It exists after the first rotation or recovery. */
+    static final String WORKLOAD_TRUST = "workload-ca.pem";
+
+    private CaFiles() {}
+
+    /** The name of its certificate and of its key, without the extension. */
+    static String name(QuorumAuthority kind) {
+        return switch (kind) {
+            case CLIENTS -> "ca";
+            case FIRST_MEMBERS -> "raft-ca";
+            case WORKLOADS -> "issuer";
+            case MEMBERS -> "member-issuer";
+        };
+    }
+
+    /** As the command line, and the names of other files, have it. */
+    static String word(QuorumAuthority kind) {
+        return switch (kind) {
+            case CLIENTS -> "client";
+            case FIRST_MEMBERS -> "raft";
+            case WORKLOADS -> "workload";
+            case MEMBERS -> "member";
+        };
+    }
+
+    /** The certificates in the file; none if it does not exist. */
+    static List<X509Certificate> read(Path file) throws IOException {
+        try {
+            return Files.exists(file) ? Pem.certificates(Files.readString(file)) : List.of();
+        } catch (CertificateException e) {
+            throw new IOException(file + " holds no certificates: " + e.getMessage(), e);
+        }
+    }
+
+    static void write(Path file, List<X509Certificate> certificates) throws IOException {
+        QuorumFiles.write(file, certificates.stream().map(Pem::encode).collect(Collectors.joining()));
+    }
+}

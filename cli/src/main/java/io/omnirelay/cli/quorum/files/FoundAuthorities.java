@@ -1,0 +1,117 @@
+package io.omnirelay.cli.quorum.files;
+
+import io.meshkit.v1.AuthorityRecord;
+import io.meshkit.v1.AuthorityRecord.State;
+import io.omnirelay.cli.ops.backup.KnownAuthorities;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.QuorumAuthority;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The CAs and keys in the files that a recovery was given. Any of the files may be out of date.
+ *
+ * @param nodes the directories of the former nodes
+ */
+record FoundAuthorities(Layout layout, List<Path> nodes, String quorumId) {
+    /** Those of the nodes, the shared one next to each node, and that of the quorum's directory. */
+    private List<Path> directories() {
+        return Stream.of(nodes.stream(), nodes.stream().map(Layout::directoryOf), Stream.of(layout.directory()))
+                .flatMap(each -> each)
+                .map(each -> each.resolve("tls"))
+                .distinct()
+                .filter(Files::isDirectory)
+                .toList();
+    }
+
+    List<AuthorityRecord> records() throws IOException {
+        KnownAuthorities known = new KnownAuthorities(quorumId);
+        for (Path tls : directories()) {
+            for (String file : List.of("ca.pem", "raft-ca.pem", "client-ca.pem", CaFiles.WORKLOAD_TRUST)) {
+                known.addTrustFile(CaFiles.read(tls.resolve(file)));
+            }
+            for (Path file : files(tls, "{issuer.pem,member-issuer.pem,issuing-*.key}")) {
+                CaFiles.read(file).forEach(each -> known.add(each, State.STATE_ISSUING));
+            }
+        }
+        addWorkloadRotation(known);
+        return known.list();
+    }
+
+    /** Earlier releases kept no list of the trusted workload CAs here, so it follows from how far a rotation has come. */
+    private void addWorkloadRotation(KnownAuthorities known) throws IOException {
+        Path rotation = rotation(QuorumAuthority.WORKLOADS);
+        List<X509Certificate> next = CaFiles.read(rotation.resolve("next.pem"));
+        if (Files.exists(rotation.resolve("trusted"))) {
+            next.forEach(each -> known.add(each, State.STATE_TRUSTED));
+        }
+        List<X509Certificate> listed = CaFiles.read(layout.tls(CaFiles.WORKLOAD_TRUST));
+        for (X509Certificate issuer : CaFiles.read(layout.tls("issuer.pem"))) {
+            if (!listed.contains(issuer)) {
+                int generation = QuorumAuthority.WORKLOADS.generation(quorumId, issuer);
+                known.retireBefore(QuorumAuthority.WORKLOADS, next.contains(issuer) ? generation - 1 : generation);
+            }
+        }
+    }
+
+    private Path rotation(QuorumAuthority kind) {
+        return layout.tls("rotation-" + CaFiles.word(kind));
+    }
+
+    /** The files with a key of this kind that is, or once was, in use. */
+    List<Path> keys(QuorumAuthority kind) throws IOException {
+        List<Path> keys = new ArrayList<>();
+        for (Path tls : directories()) {
+            keys.addAll(files(tls, "{" + CaFiles.name(kind) + ".key,issuing-" + CaFiles.word(kind) + "-*.key}"));
+        }
+        return keys;
+    }
+
+    /** The CA with its key, if one of the files has that. */
+    Optional<CertificateAuthority> withKey(QuorumAuthority kind, AuthorityRecord authority) throws IOException {
+        List<Path> keys = new ArrayList<>(keys(kind));
+        keys.addAll(files(rotation(kind), "next.key"));
+        for (Path key : keys) {
+            try {
+                return Optional.of(CertificateAuthority.load(authority.getCertificate(), Files.readString(key)));
+            } catch (GeneralSecurityException e) {
+                // It is the key of another generation.
+                continue;
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The directory in which the operator has put a CA of their own in place of this one. */
+    Optional<Path> replaced(QuorumAuthority kind) {
+        return directories().stream().filter(tls -> isOwn(kind, tls)).findFirst();
+    }
+
+    private static boolean isOwn(QuorumAuthority kind, Path tls) {
+        try {
+            return !kind.hasIssued(
+                    Issuers.authority(tls, CaFiles.name(kind)).root().certificate());
+        } catch (IOException e) {
+            // The directory has no such key.
+            return false;
+        }
+    }
+
+    static List<Path> files(Path directory, String glob) throws IOException {
+        List<Path> files = new ArrayList<>();
+        if (Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, glob)) {
+                entries.forEach(files::add);
+            }
+        }
+        return files;
+    }
+}

@@ -1,0 +1,300 @@
+package io.omnirelay.cli.quorum.files;
+
+import static io.omnirelay.pki.QuorumAuthority.CLIENTS;
+import static io.omnirelay.pki.QuorumAuthority.FIRST_MEMBERS;
+import static io.omnirelay.pki.QuorumAuthority.MEMBERS;
+import static io.omnirelay.pki.QuorumAuthority.WORKLOADS;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.v1.AuthorityRecord;
+import io.meshkit.v1.AuthorityRecord.State;
+import io.omnirelay.cli.ops.backup.KnownAuthorities;
+import io.omnirelay.pki.CertificateAuthority;
+import io.omnirelay.pki.CertificateRequest;
+import io.omnirelay.pki.Credential;
+import io.omnirelay.pki.PeerIdentity;
+import io.omnirelay.pki.QuorumAuthority;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Derives the CA files of a recovered quorum from its recorded CAs, and finds the keys of those (ADR-0044). */
+final class RecoveredTrust {
+    private static final List<QuorumAuthority> KINDS = List.of(CLIENTS, WORKLOADS, MEMBERS, FIRST_MEMBERS);
+
+    private final FoundAuthorities found;
+    private final List<AuthorityRecord> recorded;
+    private final Map<QuorumAuthority, Signer> signers = new EnumMap<>(QuorumAuthority.class);
+    private final List<String> problems = new ArrayList<>();
+
+    /** @param chain PEM of its certificate, and of its issuers if it has any */
+    private record Signer(CertificateAuthority authority, String chain) {
+        Signer(CertificateAuthority authority) {
+            this(authority, authority.root().certificatePem());
+        }
+    }
+
+    /**
+     * @param recorded in order of kind and generation
+     * @throws RegistryException PRECONDITION_FAILED if the keys are out of date
+     */
+    RecoveredTrust(FoundAuthorities found, List<AuthorityRecord> recorded) throws IOException {
+        this.found = found;
+        this.recorded = recorded;
+        List<QuorumAuthority> outdated = new ArrayList<>();
+        for (QuorumAuthority kind : KINDS) {
+            Optional<Signer> signer = findSigner(kind);
+            if (signer.isPresent()) {
+                signers.put(kind, signer.get());
+                checkRotation(kind);
+            } else if (kind.isOnNodes() && found.keys(kind).isEmpty()) {
+                continueWithout(kind);
+            } else {
+                outdated.add(kind);
+            }
+        }
+        if (!outdated.isEmpty()) {
+            throw refusal(outdated);
+        }
+    }
+
+    private Optional<Signer> findSigner(QuorumAuthority kind) throws IOException {
+        Optional<Path> replaced = newest(kind) > 1 ? Optional.empty() : found.replaced(kind);
+        if (replaced.isPresent()) {
+            return Optional.of(new Signer(
+                    Issuers.authority(replaced.get(), CaFiles.name(kind)),
+                    Files.readString(replaced.get().resolve(CaFiles.name(kind) + ".pem"))));
+        }
+        for (AuthorityRecord each : current(kind).reversed()) {
+            // Clients may not know a newer issuing CA yet, and may have dropped an older one.
+            if (!kind.isOnNodes() || each.getGeneration() == required(kind)) {
+                Optional<CertificateAuthority> authority = found.withKey(kind, each);
+                if (authority.isPresent()) {
+                    return authority.map(Signer::new);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void checkRotation(QuorumAuthority kind) throws IOException {
+        List<AuthorityRecord> current = current(kind);
+        boolean isComplete = current.size() == newest(kind) - retiredUpTo(kind);
+        if (newest(kind) > 1
+                && (!isComplete || found.withKey(kind, current.getLast()).isEmpty())) {
+            problems.add("The " + CaFiles.word(kind) + " CA was being rotated, and " + found.layout().tls()
+                    + " lacks a part of that rotation. Certificates of the other CA may be refused, or accepted"
+                    + " although it was retired later. Use a newer backup and a newer copy of the directory.");
+        }
+    }
+
+    /** Directories that 0.2.0 or an earlier release created have these keys only among the nodes' files. */
+    private void continueWithout(QuorumAuthority kind) {
+        String missing = "Neither " + found.layout().tls() + " nor a node's directory has " + CaFiles.name(kind) + ".key. ";
+        if (kind == MEMBERS) {
+            problems.add(missing + "Members cannot join or renew until you run: omnirelay quorum ca rotate member."
+                    + (newest(CLIENTS) > 1 ? " All clients need the new tls/ca.pem." : ""));
+            return;
+        }
+        signers.put(
+                kind,
+                new Signer(kind.create(found.quorumId(), Math.max(1, newest(kind)) + 1, QuorumFiles.CA_VALIDITY)));
+        problems.add(missing + "A new workload CA issues certificates from now on, and workloads "
+                + (current(kind).isEmpty() ? "must join again." : "verify each other again once all have renewed."));
+    }
+
+    private RegistryException refusal(List<QuorumAuthority> outdated) {
+        return RegistryException.of(
+                ErrorCode.PRECONDITION_FAILED,
+                "the keys in " + found.layout().tls() + " are out of date: "
+                        + outdated.stream().map(this::need).collect(Collectors.joining("; ")),
+                "Use the directory in which omnirelay quorum ca rotate was last run, or a later copy of it."
+                        + (outdated.stream().anyMatch(QuorumAuthority::isOnNodes)
+                                ? " The members have the keys of the workload CA and the member CA too: copy their"
+                                        + " tls/issuing-*.key here."
+                                : "")
+                        + " If a key is lost, rotate that CA while the quorum runs; afterwards, only a new quorum and"
+                        + " omnirelay mesh snapshot restore can help.");
+    }
+
+    private String need(QuorumAuthority kind) {
+        int generation = required(kind);
+        String fingerprint = of(kind).filter(each -> each.getGeneration() == generation)
+                .map(each -> " (SHA-256 " + each.getSha256() + ")")
+                .findFirst()
+                .orElse("");
+        String lockedOut = switch (kind) {
+            case CLIENTS -> "the current administrator's certificate and the links of other regions";
+            case WORKLOADS -> "every workload with a current certificate";
+            case MEMBERS -> "the clients that have fetched the current CAs";
+            case FIRST_MEMBERS -> "the members that trust only the current CA";
+        };
+        return CaFiles.name(kind) + ".key must be the key of generation " + generation + " of the " + CaFiles.word(kind)
+                + " CA" + fingerprint + ", since an earlier one would lock out " + lockedOut;
+    }
+
+    private Stream<AuthorityRecord> of(QuorumAuthority kind) {
+        return recorded.stream().filter(each -> each.getKind() == KnownAuthorities.proto(kind));
+    }
+
+    /** Those that are not retired, and whose certificates are known; oldest first. */
+    private List<AuthorityRecord> current(QuorumAuthority kind) {
+        return of(kind).filter(each -> each.getState() != State.STATE_RETIRED
+                        && !each.getCertificate().isEmpty())
+                .toList();
+    }
+
+    private int newest(QuorumAuthority kind) {
+        return of(kind).mapToInt(AuthorityRecord::getGeneration).max().orElse(0);
+    }
+
+    private int newestIn(QuorumAuthority kind, State state) {
+        return of(kind).filter(each -> each.getState() == state)
+                .mapToInt(AuthorityRecord::getGeneration)
+                .max()
+                .orElse(0);
+    }
+
+    private int retiredUpTo(QuorumAuthority kind) {
+        return newestIn(kind, State.STATE_RETIRED);
+    }
+
+    /** The oldest generation with which the quorum may still sign. */
+    private int required(QuorumAuthority kind) {
+        return Math.max(retiredUpTo(kind) + 1, newestIn(kind, State.STATE_ISSUING));
+    }
+
+    /** Why some credentials would stop working, as full sentences. */
+    List<String> problems() {
+        return problems;
+    }
+
+    /** One line for each kind of CA. */
+    List<String> describe() {
+        return KINDS.stream()
+                .map(kind -> CaFiles.word(kind) + " CA: "
+                        + of(kind).map(RecoveredTrust::describe).collect(Collectors.joining(", "))
+                        + (current(kind).size() > 1
+                                ? "; finish with: omnirelay quorum ca rotate " + CaFiles.word(kind)
+                                : ""))
+                .filter(line -> !line.endsWith(": "))
+                .toList();
+    }
+
+    private static String describe(AuthorityRecord authority) {
+        String sha256 = authority.getSha256();
+        return "generation " + authority.getGeneration()
+                + (sha256.isEmpty() ? "" : " (" + sha256.substring(0, 16) + ")")
+                + (authority.getState() == State.STATE_RETIRED
+                        ? " is retired"
+                        : authority.getCertificate().isEmpty() ? " is missing" : " is trusted");
+    }
+
+    boolean canSign(QuorumAuthority kind) {
+        return signers.containsKey(kind);
+    }
+
+    CertificateAuthority signer(QuorumAuthority kind) {
+        return Objects.requireNonNull(signers.get(kind)).authority();
+    }
+
+    /** As {@link Issuers#forServers}. */
+    CertificateAuthority serverSigner() {
+        return signer(newest(CLIENTS) > 1 && canSign(MEMBERS) ? MEMBERS : CLIENTS);
+    }
+
+    /** Stages those files of the quorum's own {@code tls/} that must change. */
+    void writeShared(Layout staged) throws IOException {
+        Layout layout = found.layout();
+        update(staged, "ca.pem", CLIENTS, MEMBERS);
+        update(staged, "raft-ca.pem", FIRST_MEMBERS, MEMBERS);
+        update(staged, CaFiles.WORKLOAD_TRUST, WORKLOADS);
+        for (QuorumAuthority kind : signers.keySet()) {
+            Path key = layout.tls(CaFiles.name(kind) + ".key");
+            if (!Files.exists(key)
+                    || !Files.readString(key).equals(signer(kind).root().privateKeyPem())) {
+                writeKey(staged.tls(), kind);
+            }
+        }
+        reissueIfRetired(layout.tls(), staged.tls(), "admin");
+    }
+
+    private void update(Layout staged, String name, QuorumAuthority... kinds) throws IOException {
+        List<X509Certificate> former = CaFiles.read(found.layout().tls(name));
+        List<X509Certificate> derived = derive(former, kinds);
+        if (!derived.equals(former)) {
+            CaFiles.write(staged.tls(name), derived);
+        }
+    }
+
+    /** Brings a node's files up to date, which may have been copied from a former node. */
+    void writeNode(Path tls) throws IOException {
+        Path clients = tls.resolve("client-ca.pem");
+        CaFiles.write(clients, derive(CaFiles.read(clients), CLIENTS, WORKLOADS));
+        for (Path received : FoundAuthorities.files(tls, "issuing-*.key")) {
+            Files.delete(received);
+        }
+        writeKey(tls, WORKLOADS);
+        if (canSign(MEMBERS)) {
+            writeKey(tls, MEMBERS);
+        }
+        reissueIfRetired(tls, tls, "link");
+    }
+
+    private void writeKey(Path tls, QuorumAuthority kind) throws IOException {
+        Signer signer = Objects.requireNonNull(signers.get(kind));
+        QuorumFiles.write(
+                tls.resolve(CaFiles.name(kind) + ".key"),
+                signer.authority().root().privateKeyPem());
+        if (kind.isOnNodes()) {
+            QuorumFiles.write(tls.resolve(CaFiles.name(kind) + ".pem"), signer.chain());
+        }
+    }
+
+    /** The current CAs of these kinds, and those in the former file that are the operator's or another region's. */
+    private List<X509Certificate> derive(List<X509Certificate> former, QuorumAuthority... kinds) {
+        List<X509Certificate> current = new ArrayList<>();
+        for (QuorumAuthority kind : kinds) {
+            current(kind).forEach(each -> current.add(KnownAuthorities.parse(each.getCertificate())));
+            if (canSign(kind)) {
+                current.add(signer(kind).root().certificate());
+            }
+        }
+        // The order of the issuing CAs tells the nodes which one is the newest, so it is kept.
+        return Stream.concat(former.stream().filter(each -> current.contains(each) || !isOurs(each)), current.stream())
+                .distinct()
+                .sorted(Comparator.comparing(each -> kinds[0].generation(found.quorumId(), each) == 0))
+                .toList();
+    }
+
+    private boolean isOurs(X509Certificate authority) {
+        return KINDS.stream().anyMatch(kind -> kind.generation(found.quorumId(), authority) > 0);
+    }
+
+    private void reissueIfRetired(Path from, Path to, String name) throws IOException {
+        Optional<String> spiffeId = CaFiles.read(from.resolve(name + ".pem")).stream()
+                .limit(1)
+                .filter(held -> CLIENTS.hasIssued(held)
+                        && derive(List.of(), CLIENTS).stream()
+                                .noneMatch(ca -> ca.getSubjectX500Principal().equals(held.getIssuerX500Principal())))
+                .findFirst()
+                .flatMap(held -> PeerIdentity.of(held).spiffeId());
+        if (spiffeId.isPresent()) {
+            Credential next =
+                    signer(CLIENTS).issue(CertificateRequest.forClient(name, spiffeId.get(), QuorumFiles.VALIDITY));
+            QuorumFiles.write(to.resolve(name + ".pem"), next.certificatePem());
+            QuorumFiles.write(to.resolve(name + ".key"), next.privateKeyPem());
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.meshkit.domain.access;
+
+import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.AuthorityKind;
+import io.meshkit.v1.AuthorityRecord;
+import io.meshkit.v1.AuthorityRecord.State;
+import io.meshkit.v1.AuthorityRecords;
+import io.meshkit.v1.RecordAuthoritiesRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The quorum's current and retired CAs (ADR-0044). Knowledge about them only grows, so accounts of any age can be
+ * merged in any order, and an old one cannot bring a retired CA back.
+ */
+public final class RecordedAuthorities {
+    private static final byte[] KEY = "authorities".getBytes(StandardCharsets.US_ASCII);
+    private static final Comparator<AuthorityRecord> ORDER = Comparator.comparingInt(AuthorityRecord::getKindValue)
+            .thenComparingInt(AuthorityRecord::getGeneration)
+            .thenComparing(AuthorityRecord::getSha256);
+
+    private RecordedAuthorities() {}
+
+    /** In order of kind and generation. Empty until the first rotation or recovery. */
+    public static List<AuthorityRecord> of(StoreView view) {
+        byte[] row = view.get(Tables.META, KEY);
+        return row == null
+                ? List.of()
+                : Bytes.parse(AuthorityRecords.parser(), row).getAuthoritiesList();
+    }
+
+    static void record(CommandContext context, RecordAuthoritiesRequest request) {
+        context.putMeta(KEY, row(merge(of(context.view()), request.getAuthoritiesList())));
+    }
+
+    /** The batch that sets them in a store that no node has open. */
+    public static WriteBatch replaceWith(List<AuthorityRecord> authorities) {
+        WriteBatch batch = new WriteBatch();
+        batch.put(Tables.META, KEY, Bytes.of(row(authorities)));
+        return batch;
+    }
+
+    private static AuthorityRecords row(List<AuthorityRecord> authorities) {
+        return AuthorityRecords.newBuilder().addAllAuthorities(authorities).build();
+    }
+
+    /** Each CA once, in the latest state that either list gives it. */
+    public static List<AuthorityRecord> merge(List<AuthorityRecord> some, List<AuthorityRecord> others) {
+        TreeMap<AuthorityRecord, AuthorityRecord> merged = new TreeMap<>(ORDER);
+        Stream.concat(some.stream(), others.stream())
+                .forEach(each -> merged.merge(each, each, RecordedAuthorities::later));
+        List<AuthorityRecord> all = List.copyOf(merged.values());
+        return all.stream()
+                .filter(each -> !each.getSha256().isEmpty()
+                        || all.stream().noneMatch(other -> isRival(each, other)))
+                .map(each -> each.getGeneration() <= retiredUpTo(all, each.getKind())
+                        ? each.toBuilder()
+                                .setState(State.STATE_RETIRED)
+                                .clearCertificate()
+                                .build()
+                        : each)
+                .toList();
+    }
+
+    /** Like {@link #merge}, but leaves out a found CA if another one is recorded for its generation. */
+    public static List<AuthorityRecord> extend(List<AuthorityRecord> recorded, List<AuthorityRecord> found) {
+        return merge(
+                recorded,
+                found.stream()
+                        .filter(each -> each.getState() == State.STATE_RETIRED
+                                || recorded.stream().anyMatch(other -> ORDER.compare(each, other) == 0)
+                                || recorded.stream().noneMatch(other -> isRival(each, other)))
+                        .toList());
+    }
+
+    /** The newest retired generation of the kind; 0 if none is retired. */
+    public static int retiredUpTo(List<AuthorityRecord> authorities, AuthorityKind kind) {
+        return authorities.stream()
+                .filter(each -> each.getKind() == kind && each.getState() == State.STATE_RETIRED)
+                .mapToInt(AuthorityRecord::getGeneration)
+                .max()
+                .orElse(0);
+    }
+
+    /** The record that retires all generations before the given one, which must be at least 2. */
+    public static AuthorityRecord retiredBefore(AuthorityKind kind, int generation) {
+        return AuthorityRecord.newBuilder()
+                .setKind(kind)
+                .setGeneration(generation - 1)
+                .setState(State.STATE_RETIRED)
+                .build();
+    }
+
+    private static AuthorityRecord later(AuthorityRecord one, AuthorityRecord other) {
+        return one.toBuilder()
+                .setStateValue(Math.max(one.getStateValue(), other.getStateValue()))
+                .setCertificate(one.getCertificate().isEmpty() ? other.getCertificate() : one.getCertificate())
+                .build();
+    }
+
+    /** Whether the other one has the same kind and generation, and a different fingerprint. */
+    private static boolean isRival(AuthorityRecord one, AuthorityRecord other) {
+        return one.getKind() == other.getKind()
+                && one.getGeneration() == other.getGeneration()
+                && !other.getSha256().isEmpty()
+                && !other.getSha256().equals(one.getSha256());
+    }
+}

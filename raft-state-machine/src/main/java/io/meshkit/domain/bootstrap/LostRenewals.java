@@ -1,0 +1,173 @@
+package io.meshkit.domain.bootstrap;
+
+import static io.meshkit.domain.records.CertificateKind.CERTIFICATE;
+import static io.meshkit.domain.records.RevocationKind.REVOCATION;
+
+import com.google.protobuf.ByteString;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.records.CertificateKind;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Rows;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.domain.rows.Tokens;
+import io.meshkit.domain.validation.Times;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreView;
+import io.meshkit.storage.WriteBatch;
+import io.meshkit.v1.QuorumKeyRow;
+import io.meshkit.v1.RenewalCheck;
+import io.meshkit.v1.WorkloadCertificate;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeSet;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Lets a recovered quorum accept the certificates that the lost one renewed after the source's last revision
+ * (ADR-0044).
+ *
+ * <p>The signature of the workload CA is not enough, because its key may have been stolen. So the serial number of a
+ * renewed certificate ends with an HMAC of its identity and its public key, under a key from the replicated state. A
+ * recovery keeps that key, and extends the newest record of each workload. A certificate that has the right HMAC but no
+ * record then counts as that recorded one, so the same revocations and limits apply to it.
+ */
+public final class LostRenewals {
+    private static final byte[] ROW = "renewal-check".getBytes(StandardCharsets.US_ASCII);
+    private static final String ALGORITHM = "HmacSHA256";
+    private static final int RANDOM_DIGITS = 12;
+    private static final int MAC_BYTES = 10;
+
+    private LostRenewals() {}
+
+    /** The renewal key. It is empty below feature level 4, and until the quorum's key is installed. */
+    public static ByteString key(StoreView view) {
+        if (FeatureLevel.of(StateRows.read(view)) < FeatureLevel.VERIFIABLE_RENEWALS) {
+            return ByteString.EMPTY;
+        }
+        ByteString inherited = check(view).getKey();
+        byte[] quorumKey = view.get(Tables.META, Tokens.keyRow());
+        if (!inherited.isEmpty() || quorumKey == null) {
+            return inherited;
+        }
+        // Backups contain this key, so it must not reveal the one that seals cursors.
+        return ByteString.copyFrom(
+                mac(Bytes.parse(QuorumKeyRow.parser(), quorumKey).getKey(), "renewal key"));
+    }
+
+    /** The serial number for a renewal of the certificate. It begins like the random one. */
+    static String serial(StoreView view, String random, WorkloadCertificate current, ByteString publicKeySha256) {
+        ByteString key = key(view);
+        return key.isEmpty() || current.hasMember() ? random : serial(key, random, current, publicKeySha256);
+    }
+
+    private static String serial(
+            ByteString key, String random, WorkloadCertificate current, ByteString publicKeySha256) {
+        String start = random.substring(0, RANDOM_DIGITS);
+        String publicKey = HexFormat.of().formatHex(publicKeySha256.toByteArray());
+        byte[] mac = mac(key, String.join("\n", start, current.getSpiffeId(), current.getTokenId(), publicKey));
+        return start + HexFormat.of().formatHex(mac, 0, MAC_BYTES);
+    }
+
+    /**
+     * The record that stands for a certificate whose own record was lost. It may be revoked.
+     *
+     * @param shown the serial number, SPIFFE id, public key, and times of a certificate that the workload CA has signed
+     */
+    public static Optional<WorkloadCertificate> predecessor(StoreView view, WorkloadCertificate shown) {
+        RenewalCheck check = check(view);
+        if (check.getAccept() == RenewalCheck.Accept.ACCEPT_UNSPECIFIED || !Certificates.isSerial(shown.getSerial())) {
+            return Optional.empty();
+        }
+        return Rows.names(view, CertificateKind.bySpiffePrefix(shown.getSpiffeId())).stream()
+                .map(serial -> Objects.requireNonNull(CERTIFICATE.get(view, CERTIFICATE.ref(serial))))
+                .filter(each -> each.hasOriginalExpiresAt()
+                        && each.getIssuedAt().getSeconds() <= shown.getIssuedAt().getSeconds()
+                        && each.getExpiresAt().getSeconds() >= shown.getExpiresAt().getSeconds())
+                .filter(each -> check.getAccept() == RenewalCheck.Accept.ACCEPT_ALL || isVerified(check, each, shown))
+                .max(Comparator.comparingLong(each -> Times.unixMs(each.getIssuedAt())));
+    }
+
+    private static boolean isVerified(RenewalCheck check, WorkloadCertificate recorded, WorkloadCertificate shown) {
+        return !check.getKey().isEmpty()
+                && MessageDigest.isEqual(
+                        serial(check.getKey(), shown.getSerial(), recorded, shown.getPublicKeySha256())
+                                .getBytes(StandardCharsets.US_ASCII),
+                        shown.getSerial().getBytes(StandardCharsets.US_ASCII));
+    }
+
+    /** The newest certificate of each workload that was valid at that time, Unix ms. */
+    public static List<WorkloadCertificate> newest(StoreView view, long timeMs) {
+        List<WorkloadCertificate> valid = new ArrayList<>();
+        TreeSet<String> renewed = new TreeSet<>();
+        byte[] prefix = {(byte) CERTIFICATE.tag()};
+        try (Cursor rows = view.scan(Tables.RECORDS, prefix, Keys.prefixEnd(prefix))) {
+            while (rows.next()) {
+                WorkloadCertificate each = Bytes.parse(WorkloadCertificate.parser(), rows.value());
+                if (!each.hasMember()
+                        && Times.unixMs(each.getExpiresAt()) > timeMs
+                        && REVOCATION.of(view, each) == null) {
+                    valid.add(each);
+                    renewed.add(each.getRenewedFrom());
+                }
+            }
+        }
+        return valid.stream()
+                .filter(each -> !renewed.contains(each.getSerial()))
+                .toList();
+    }
+
+    /**
+     * The batch that prepares a recovered store, which no node has open.
+     *
+     * @param newest as {@link #newest} returns them for the source's last revision
+     * @param nowMs  the time of the recovery, after which the lost quorum has renewed nothing
+     */
+    public static WriteBatch accept(StoreView view, RenewalCheck check, List<WorkloadCertificate> newest, long nowMs) {
+        WriteBatch batch = new WriteBatch();
+        batch.put(Tables.META, ROW, Bytes.of(check));
+        if (check.getAccept() != RenewalCheck.Accept.ACCEPT_ALL && check.getKey().isEmpty()) {
+            return batch;
+        }
+        for (WorkloadCertificate before : newest) {
+            long endMs = nowMs + Certificates.lifetimeMaxMs(before);
+            // The certificates of a revoked batch are not renewed.
+            if (endMs < Times.unixMs(before.getExpiresAt())
+                    || REVOCATION.exists(view, REVOCATION.ofBatch(before.getBatchId()))) {
+                continue;
+            }
+            WorkloadCertificate after = before.toBuilder()
+                    .setOriginalExpiresAt(Certificates.ownExpiry(before))
+                    .setExpiresAt(Certificates.end(endMs))
+                    .build();
+            batch.put(Tables.RECORDS, CERTIFICATE.refOf(after).key(), Bytes.of(after));
+            CERTIFICATE.indexKeys(before).forEach(key -> batch.delete(Tables.INDEX, key));
+            CERTIFICATE.indexKeys(after).forEach(key -> batch.put(Tables.INDEX, key, Bytes.NONE));
+        }
+        return batch;
+    }
+
+    private static RenewalCheck check(StoreView view) {
+        byte[] row = view.get(Tables.META, ROW);
+        return row == null ? RenewalCheck.getDefaultInstance() : Bytes.parse(RenewalCheck.parser(), row);
+    }
+
+    private static byte[] mac(ByteString key, String text) {
+        try {
+            Mac mac = Mac.getInstance(ALGORITHM);
+            mac.init(new SecretKeySpec(key.toByteArray(), ALGORITHM));
+            return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java platform has " + ALGORITHM, e);
+        }
+    }
+}
