@@ -5,6 +5,7 @@ import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.ReplicaParts;
 import io.meshkit.raft.StartupException;
+import io.meshkit.raft.identity.RecoveredDirectory;
 import io.meshkit.raft.ratis.QuorumReplica;
 import io.meshkit.server.bootstrap.MemberRenewal;
 import io.meshkit.server.bootstrap.ProvisionalCertificate;
@@ -126,6 +127,7 @@ final class RegistryNode implements AutoCloseable {
                 ReplicaConfigs.replica(config, members.tls().raft());
         RepairCalls repairs = new GrpcRepairCalls(members.channels());
         start.run("data directory", () -> {
+            RecoveredDirectory.prepare(replicaConfig);
             DamagedMember damaged = new DamagedMember(replicaConfig, members.directory()::others, repairs);
             if (damage.isPresent()) {
                 damaged.record(damage.get());
@@ -271,7 +273,7 @@ final class RegistryNode implements AutoCloseable {
 
     /** Stops serving and leading, and returns when the node can be closed without costing the majority. */
     void quarantine(CorruptionException damage) throws InterruptedException {
-        answers.readiness().drain();
+        answers.readiness().corrupted(damage);
         quarantine.awaitMajorityWithoutSelf(damage);
     }
 
@@ -279,12 +281,10 @@ final class RegistryNode implements AutoCloseable {
         return answers.readiness().isReady();
     }
 
-    /** @throws RuntimeException if the state cannot be read, or the node leads and applies nothing */
+    /** @throws RuntimeException if the state cannot be read, the disk is stalled, or the node leads and applies nothing */
     void requireAlive() {
         try (StoreSnapshot view = answers.replica().snapshot()) {
-            if (!answers.status().isAlive()) {
-                throw new IllegalStateException("it leads, but applies nothing");
-            }
+            answers.status().requireProgress();
         }
     }
 
