@@ -79,10 +79,6 @@ final class SnapshotInstaller {
         }
     }
 
-    Fetched fetch(NodeId from, LogPosition applied, long indexFirst) throws IOException {
-        return fetch(List.of(from), applied, indexFirst);
-    }
-
     /** The leader, and then the other members. A member that is joining knows them only from its configuration. */
     static List<NodeId> sources(NodeId leader, Membership membership, ReplicaConfig config) {
         List<Member> members = membership.members().isEmpty() ? config.members() : membership.members();

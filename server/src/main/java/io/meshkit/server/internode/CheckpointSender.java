@@ -8,6 +8,7 @@ import io.meshkit.api.RegistryException;
 import io.meshkit.domain.kernel.FeatureLevel;
 import io.meshkit.internal.v1.CheckpointPart;
 import io.meshkit.raft.Replica;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.omnirelay.transport.Errors;
 import java.io.IOException;
@@ -29,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * Takes a checkpoint and streams it to a member that has fallen too far behind.
  *
  * <p>Sends one at a time, at a limited rate and never faster than the receiver accepts, so that it costs the quorum
- * little. Thread: any number; each transfer has its own virtual thread, because gRPC signals on the call's thread that
- * the receiver is ready.
+ * little. Thread: any number; each transfer has its own thread, because gRPC signals on the call's thread that the
+ * receiver is ready. It is a platform thread, because verifying the store would keep a virtual one's carrier busy.
  */
 final class CheckpointSender {
     private static final Logger LOG = LoggerFactory.getLogger(CheckpointSender.class);
@@ -78,7 +79,7 @@ final class CheckpointSender {
         Transfer transfer = new Transfer(observer);
         observer.setOnReadyHandler(transfer.ready::release);
         observer.setOnCancelHandler(transfer::cancelled);
-        Thread.ofVirtual().name("checkpoint-sender").start(() -> run(transfer));
+        Thread.ofPlatform().name("checkpoint-sender").daemon().start(() -> run(transfer));
     }
 
     private void run(Transfer transfer) {
@@ -201,12 +202,17 @@ final class CheckpointSender {
 
         void fail(Exception cause) {
             if (!observer.isCancelled()) {
-                observer.onError(Errors.toGrpc(
-                        cause instanceof RegistryException known
-                                ? known
-                                : RegistryException.of(
-                                        ErrorCode.INTERNAL, "the checkpoint could not be sent", "see the log", cause)));
+                observer.onError(Errors.toGrpc(refusal(cause)));
             }
         }
+    }
+
+    private static RegistryException refusal(Exception cause) {
+        if (cause instanceof RegistryException known) {
+            return known;
+        }
+        return CorruptionException.in(cause).isPresent()
+                ? RegistryException.of(ErrorCode.CORRUPTION, "the member's store is corrupted", "ask another member")
+                : RegistryException.of(ErrorCode.INTERNAL, "the checkpoint could not be sent", "see the log", cause);
     }
 }

@@ -16,9 +16,9 @@ import io.meshkit.v1.Replication;
 import io.meshkit.v1.WatchResponse;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -55,7 +55,7 @@ final class Backfill implements AutoCloseable {
 
     /** Reads a watch's initial state. */
     void fetch(BlockingWatch watch) throws InterruptedException, IOException {
-        OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file));
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(Channels.newOutputStream(file)));
         WatchResponse message = next(watch);
         if (!message.getOpened().hasOrigin()) {
             throw RegistryException.of(ErrorCode.NO_QUORUM, "its records are incomplete", "");
@@ -63,7 +63,7 @@ final class Backfill implements AutoCloseable {
         origin = message.getOpened().getOrigin();
         while (!message.hasSynced()) {
             for (RegistryRecord record : message.getState().getRecordsList()) {
-                record.writeDelimitedTo(out);
+                CheckedRecords.write(out, record);
                 records++;
                 replication = record.hasReplication() ? record.getReplication() : replication;
             }
@@ -93,7 +93,7 @@ final class Backfill implements AutoCloseable {
         ProposalWindow window = new ProposalWindow(log);
         // From here on nothing else changes the records, and this node has applied all that did.
         alone(window, step().setBegin(replication));
-        InputStream in = new BufferedInputStream(Channels.newInputStream(file.position(0)));
+        DataInputStream in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(file.position(0))));
         BackfillDiff diff = new BackfillDiff(
                 replication.getScope(),
                 Stream.generate(() -> read(in)).limit(records).iterator());
@@ -125,9 +125,9 @@ final class Backfill implements AutoCloseable {
                         .setReason("as in " + origin.getRegion() + " at revision " + origin.getRevision()));
     }
 
-    private static RegistryRecord read(InputStream in) {
+    private static RegistryRecord read(DataInputStream in) {
         try {
-            return RegistryRecord.parseDelimitedFrom(in);
+            return CheckedRecords.read(in);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
