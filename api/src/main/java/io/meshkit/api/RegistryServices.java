@@ -19,6 +19,7 @@ import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.QuotaServiceGrpc;
 import io.meshkit.v1.RebalanceServiceGrpc;
 import io.meshkit.v1.ReplicationServiceGrpc;
+import io.meshkit.v1.ScrubServiceGrpc;
 import io.meshkit.v1.SettingsServiceGrpc;
 import io.meshkit.v1.ShardServiceGrpc;
 import io.meshkit.v1.SnapshotServiceGrpc;
@@ -42,6 +43,7 @@ public final class RegistryServices {
             QuorumServiceGrpc.getServiceDescriptor(),
             TransportServiceGrpc.getServiceDescriptor(),
             SettingsServiceGrpc.getServiceDescriptor(),
+            ScrubServiceGrpc.getServiceDescriptor(),
             AuthorityServiceGrpc.getServiceDescriptor(),
             LeadershipServiceGrpc.getServiceDescriptor(),
             LeaseServiceGrpc.getServiceDescriptor(),

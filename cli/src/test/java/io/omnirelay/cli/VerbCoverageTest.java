@@ -8,6 +8,8 @@ import io.meshkit.v1.ListRegionsResponse;
 import io.meshkit.v1.RegionRole;
 import io.meshkit.v1.RegionState;
 import io.meshkit.v1.RegionStatus;
+import io.meshkit.v1.Scrub;
+import io.meshkit.v1.StartScrubResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
@@ -39,6 +41,11 @@ class VerbCoverageTest {
         TreeSet<String> reached = new TreeSet<>();
         try (FakeRegistry registry = new FakeRegistry(directory)) {
             registry.on("CanI", q -> CanIResponse.newBuilder().setAllowed(true).build());
+            registry.on(
+                    "StartScrub",
+                    q -> StartScrubResponse.newBuilder()
+                            .setScrub(Scrub.newBuilder().setState(Scrub.State.RUNNING))
+                            .build());
             RegionState own = RegionState.newBuilder()
                     .setRegion("a")
                     .setPrincipal("p")

@@ -40,6 +40,7 @@ public final class QuorumCommand {
             RecoverCommand.class,
             StatusCommand.class,
             HashCommand.class,
+            ScrubCommand.class,
             TransferLeadershipCommand.class,
             RepairClockCommand.class,
             SnapshotCommand.class,

@@ -48,6 +48,7 @@ public record ServerConfig(
         Raft raft,
         Leases leases,
         Storage storage,
+        Scrubbing scrubbing,
         Watch watch,
         Journal journal,
         Log log,
@@ -136,6 +137,8 @@ public record ServerConfig(
 
     public record Storage(
             RocksDbOptions options, long recentRowsBytesMax, long freeBytesMin, long freeCheckIntervalMs) {}
+
+    public record Scrubbing(long intervalMs, long bytesPerSecond, long hashCheckIntervalMs) {}
 
     public record Watch(
             int watchersMax, int bufferRevisionsMax, long bufferBytesMax, int catchUpsMax, long bookmarkIntervalMs) {}
@@ -245,6 +248,7 @@ public record ServerConfig(
                 RaftSettings.of(values, problems),
                 LeasesSettings.of(values),
                 StorageSettings.of(values, problems),
+                StorageSettings.scrubbing(values),
                 JournalSettings.watch(values),
                 JournalSettings.of(values),
                 LogSettings.of(values),

@@ -9,6 +9,7 @@ import java.util.List;
 final class StorageSettings {
     private static final int KIB = 1024;
     private static final int MIB = 1024 * KIB;
+    private static final long DAY_MS = 86_400_000;
 
     private StorageSettings() {}
 
@@ -58,7 +59,44 @@ final class StorageSettings {
                             10,
                             60_000,
                             "How often free disk space is checked; a leader also asks the other members.")
+                    .whileRunning(),
+            number(
+                            "storage.scrub-interval-ms",
+                            "ms",
+                            DAY_MS,
+                            0,
+                            365 * DAY_MS,
+                            "How often the node verifies the checksums of its store and its Raft log. The members take"
+                                    + " turns within this interval.")
+                    .zero("only on request")
+                    .whileRunning(),
+            number(
+                            "storage.scrub-bytes-per-second",
+                            "bytes",
+                            16 * MIB,
+                            0,
+                            1024L * 1024 * MIB,
+                            "Maximum rate at which a scrub reads.")
+                    .zero("no limit")
+                    .hazard("high: a scrub slows down writes; low: a restart interrupts it, and it begins again")
+                    .whileRunning(),
+            number(
+                            "storage.hash-check-interval-ms",
+                            "ms",
+                            3_600_000,
+                            0,
+                            365 * DAY_MS,
+                            "How often the node compares the hash of its records with those of the other members.")
+                    .zero("never")
+                    .hazard("low: every check makes each voter read all records")
                     .whileRunning());
+
+    static ServerConfig.Scrubbing scrubbing(Effective values) {
+        return new ServerConfig.Scrubbing(
+                values.number("storage.scrub-interval-ms"),
+                values.number("storage.scrub-bytes-per-second"),
+                values.number("storage.hash-check-interval-ms"));
+    }
 
     static ServerConfig.Storage of(Effective values, List<String> problems) {
         return new ServerConfig.Storage(

@@ -50,6 +50,7 @@ import io.meshkit.server.reload.ReloadVerbs;
 import io.meshkit.server.reload.Reloader;
 import io.meshkit.server.replication.ReplicationVerbs;
 import io.meshkit.server.replication.Replicator;
+import io.meshkit.server.scrub.ScrubVerbs;
 import io.meshkit.server.timekeeping.ClockRepair;
 import io.meshkit.server.upkeep.LeaderUpkeep;
 import io.meshkit.server.upkeep.PeerRetention;
@@ -173,7 +174,8 @@ public final class ClientService {
                 node.metrics());
         DiscoveryParts discovery = DiscoveryParts.start(node, clients, answers.barrier());
         LeaseVerbs leases = leaseVerbs(others);
-        NodeVerbs nodeVerbs = nodeVerbs(others, leases, reads, admission, discovery.statuses());
+        ScrubVerbs scrubs = DamageChecks.startScrubs(node, replica, lives);
+        NodeVerbs nodeVerbs = nodeVerbs(others, leases, reads, admission, discovery.statuses(), scrubs);
         SteadyState steady = new SteadyState(replica, answers.status(), others.leadership());
         ProbeStreams probeStreams = new ProbeStreams(node.probes(), clients.access());
         Services services = new Services(
@@ -329,7 +331,12 @@ public final class ClientService {
     }
 
     private NodeVerbs nodeVerbs(
-            MemberClients others, LeaseVerbs leases, Reads reads, Admission admission, ServiceStatuses services) {
+            MemberClients others,
+            LeaseVerbs leases,
+            Reads reads,
+            Admission admission,
+            ServiceStatuses services,
+            ScrubVerbs scrubs) {
         return new NodeVerbs(
                 replica,
                 answers.status(),
@@ -354,6 +361,7 @@ public final class ClientService {
                         new AccessVerbs(reads, clients.access()).handlers(),
                         replication().handlers(),
                         services.handlers(),
+                        scrubs.handlers(),
                         new ProbeVerbs(node.probes()).handlers(),
                         new AuthorityVerbs(config, answers.authorities(), answers.proposals(), clock).handlers(),
                         clockRepair().handlers(),

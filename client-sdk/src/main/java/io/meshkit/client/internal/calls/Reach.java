@@ -12,6 +12,7 @@ import io.meshkit.v1.ProbeServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
 import io.meshkit.v1.ReplicationServiceGrpc;
 import io.meshkit.v1.RevokeAccessRequest;
+import io.meshkit.v1.ScrubServiceGrpc;
 import io.meshkit.v1.SettingsServiceGrpc;
 import io.meshkit.v1.SnapshotServiceGrpc;
 import io.meshkit.v1.TransportServiceGrpc;
@@ -33,6 +34,7 @@ public enum Reach {
             AuthorityServiceGrpc.SERVICE_NAME,
             TransportServiceGrpc.SERVICE_NAME,
             SettingsServiceGrpc.SERVICE_NAME,
+            ScrubServiceGrpc.SERVICE_NAME,
             SnapshotServiceGrpc.SERVICE_NAME,
             ProbeServiceGrpc.SERVICE_NAME,
             ExperimentServiceGrpc.SERVICE_NAME,

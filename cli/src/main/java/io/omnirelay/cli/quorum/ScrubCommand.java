@@ -1,0 +1,182 @@
+package io.omnirelay.cli.quorum;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.Endpoint;
+import io.meshkit.v1.DiskProblem;
+import io.meshkit.v1.GetQuorumStatusRequest;
+import io.meshkit.v1.GetScrubRequest;
+import io.meshkit.v1.QuorumServiceGrpc;
+import io.meshkit.v1.Scrub;
+import io.meshkit.v1.Scrub.State;
+import io.meshkit.v1.ScrubServiceGrpc;
+import io.meshkit.v1.StartScrubRequest;
+import io.omnirelay.cli.common.IgnoredOptions;
+import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.output.Format;
+import io.omnirelay.cli.output.Json;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Table;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code omnirelay quorum scrub}. */
+@Command(
+        name = "scrub",
+        description = "Makes the members verify the checksums of their files, one member at a time, and waits for the"
+                + " results. A member that finds damage stops serving until its data is replaced.",
+        exitCodeListHeading = "Exit code:%n",
+        exitCodeList = {
+            "0:No member found damage.",
+            "1:A member found damage.",
+            "9:A member did not finish its scrub; the others found no damage."
+        })
+@SuppressWarnings("NullAway.Init") // The parent is set by picocli.
+@IgnoredOptions("--consistency")
+final class ScrubCommand implements Callable<Integer> {
+    private static final long WAIT_MS = 5_000;
+    private static final Duration STATUS_DEADLINE = Duration.ofSeconds(2);
+
+    private static final Table<Scrub> TABLE = Table.<Scrub>builder()
+            .text("NODE", Scrub::getNode)
+            .text("RESULT", scrub -> scrub.getState().name().toLowerCase(Locale.ROOT))
+            .number("BYTES", Scrub::getBytesRead)
+            .build();
+
+    @ParentCommand
+    QuorumCommand quorum;
+
+    @Parameters(paramLabel = "MEMBER", description = "The members to scrub. Default: --node, or else all.")
+    List<String> named = new ArrayList<>();
+
+    @Override
+    public Integer call() {
+        Streams streams = quorum.streams();
+        List<Scrub> results = new ArrayList<>();
+        try (Session session = quorum.session().withCurrentMembers()) {
+            for (String member : selected(members(session))) {
+                results.add(scrub(session, member, streams));
+            }
+        }
+        show(results, quorum.global().format(), streams);
+        if (results.stream().anyMatch(scrub -> scrub.getState() == State.CORRUPTED)) {
+            return ErrorCode.CORRUPTION.exitCode();
+        }
+        return results.stream().anyMatch(scrub -> scrub.getState() == State.FAILED)
+                ? ErrorCode.NO_QUORUM.exitCode()
+                : 0;
+    }
+
+    private static List<String> members(Session session) {
+        return session.client().endpoints().stream().map(Endpoint::node).toList();
+    }
+
+    private Set<String> selected(List<String> members) {
+        Set<String> selected = new LinkedHashSet<>(named);
+        Optional.ofNullable(quorum.global().node()).ifPresent(selected::add);
+        for (String member : selected) {
+            if (!members.contains(member)) {
+                throw RegistryException.of(
+                        ErrorCode.INVALID_REQUEST,
+                        member + " is not a member of the quorum",
+                        "Specify one of " + members + ".");
+            }
+        }
+        return selected.isEmpty() ? new LinkedHashSet<>(members) : selected;
+    }
+
+    private static Scrub scrub(Session session, String member, Streams streams) {
+        CallSettings settings = session.settings().withNode(member);
+        Scrub scrub = Scrub.newBuilder().setNode(member).build();
+        try {
+            StartScrubRequest start =
+                    StartScrubRequest.newBuilder().setWaitMs(WAIT_MS).build();
+            scrub = session.client()
+                    .call(ScrubServiceGrpc.getStartScrubMethod(), start, settings)
+                    .getScrub();
+            if (isUnfinished(scrub)) {
+                streams.err().println("waiting for " + member + "; its scrub continues if you interrupt this command");
+            }
+            while (isUnfinished(scrub)) {
+                GetScrubRequest get = GetScrubRequest.newBuilder()
+                        .setId(scrub.getId())
+                        .setWaitMs(WAIT_MS)
+                        .build();
+                scrub = session.client()
+                        .call(ScrubServiceGrpc.getGetScrubMethod(), get, settings)
+                        .getScrub();
+            }
+            return scrub;
+        } catch (RegistryException e) {
+            if (e.code() == ErrorCode.UNAUTHENTICATED || e.code() == ErrorCode.FORBIDDEN) {
+                throw e;
+            }
+            return withoutResult(session, scrub.toBuilder(), e);
+        }
+    }
+
+    private static boolean isUnfinished(Scrub scrub) {
+        return scrub.getState() == State.QUEUED || scrub.getState() == State.RUNNING;
+    }
+
+    /** A member that has found damage stops serving, but the others know why. */
+    private static Scrub withoutResult(Session session, Scrub.Builder scrub, RegistryException failure) {
+        for (String member : members(session)) {
+            for (DiskProblem problem : diskProblems(session, member)) {
+                if (problem.getNode().equals(scrub.getNode()) && problem.getKind() == DiskProblem.Kind.CORRUPTION) {
+                    return scrub.setState(State.CORRUPTED)
+                            .setFile(problem.getPath())
+                            .setProblem(problem.getMessage())
+                            .build();
+                }
+            }
+        }
+        String why = scrub.getId() == 0
+                ? "it did not start a scrub; it may be down, or its version may be too old"
+                : "it stopped or restarted during the scrub; its log says whether it found damage";
+        return scrub.setState(State.FAILED)
+                .setProblem(why + " (" + failure.getMessage() + ")")
+                .build();
+    }
+
+    private static List<DiskProblem> diskProblems(Session session, String member) {
+        try {
+            return session.client()
+                    .call(
+                            QuorumServiceGrpc.getGetQuorumStatusMethod(),
+                            GetQuorumStatusRequest.getDefaultInstance(),
+                            new CallSettings(STATUS_DEADLINE, member, false))
+                    .getDiskProblemsList();
+        } catch (RegistryException e) {
+            return List.of();
+        }
+    }
+
+    private static void show(List<Scrub> results, Format format, Streams streams) {
+        if (format != Format.TABLE) {
+            String scrubs = results.stream().map(Json::of).collect(Collectors.joining(",\n"));
+            streams.out().print(Json.in(format, "{\n  \"scrubs\": [\n" + scrubs.indent(4) + "  ]\n}"));
+            return;
+        }
+        TABLE.print(results, streams);
+        for (Scrub scrub : results) {
+            if (scrub.getState() == State.CORRUPTED) {
+                streams.err().println("error: CORRUPTION: " + scrub.getNode() + ": " + scrub.getProblem());
+                streams.err().println("hint: follow its repair with: omnirelay quorum status");
+            } else if (scrub.getState() == State.FAILED) {
+                streams.err().println("error: " + scrub.getNode() + ": " + scrub.getProblem());
+            }
+        }
+    }
+}

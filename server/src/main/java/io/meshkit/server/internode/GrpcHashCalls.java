@@ -1,0 +1,22 @@
+package io.meshkit.server.internode;
+
+import io.meshkit.internal.v1.HashAtRequest;
+import io.meshkit.internal.v1.HashAtResponse;
+import io.meshkit.internal.v1.HashNodeServiceGrpc;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.scrub.HashCalls;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** {@link HashCalls} over the node port. */
+public record GrpcHashCalls(MemberChannels channels) implements HashCalls {
+
+    @Override
+    public CompletableFuture<HashAtResponse> hashAt(NodeId member, long logIndex, long timeoutMs) {
+        HashAtRequest request = HashAtRequest.newBuilder().setLogIndex(logIndex).build();
+        return GrpcPeerRpc.call(
+                () -> HashNodeServiceGrpc.newStub(channels.to(member))
+                        .withDeadlineAfter(timeoutMs, TimeUnit.MILLISECONDS),
+                (stub, observer) -> stub.hashAt(request, observer));
+    }
+}

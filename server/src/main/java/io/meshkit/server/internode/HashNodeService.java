@@ -1,0 +1,21 @@
+package io.meshkit.server.internode;
+
+import io.grpc.stub.StreamObserver;
+import io.meshkit.internal.v1.HashAtRequest;
+import io.meshkit.internal.v1.HashAtResponse;
+import io.meshkit.internal.v1.HashNodeServiceGrpc;
+import io.meshkit.server.scrub.ContentHashes;
+
+/** Gives other members this node's content hash. {@link NodeGate} admits only members. Thread: any number. */
+public final class HashNodeService extends HashNodeServiceGrpc.HashNodeServiceImplBase {
+    private final ContentHashes hashes;
+
+    public HashNodeService(ContentHashes hashes) {
+        this.hashes = hashes;
+    }
+
+    @Override
+    public void hashAt(HashAtRequest request, StreamObserver<HashAtResponse> observer) {
+        LeaseNodeService.answer(observer, () -> hashes.at(request.getLogIndex()));
+    }
+}

@@ -1,0 +1,141 @@
+package io.meshkit.server.scrub;
+
+import com.google.protobuf.ByteString;
+import io.meshkit.domain.Applied;
+import io.meshkit.domain.LogPosition;
+import io.meshkit.domain.kernel.StateRows;
+import io.meshkit.domain.rows.Bytes;
+import io.meshkit.domain.rows.Tables;
+import io.meshkit.internal.v1.HashAtResponse;
+import io.meshkit.raft.AppliedRow;
+import io.meshkit.raft.ApplyListener;
+import io.meshkit.storage.Cursor;
+import io.meshkit.storage.Keys;
+import io.meshkit.storage.StoreSnapshot;
+import io.meshkit.storage.StoreView;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Computes the content hash of this member's state at an exact log index, while writes continue. The apply thread takes
+ * a snapshot when it gets there, and the caller's thread hashes it.
+ *
+ * <p>Thread: any number.
+ */
+public final class ContentHashes implements ApplyListener {
+    private static final long REACH_MS = 5_000;
+
+    /** Calls run on virtual threads, which are not preempted. */
+    private static final int ROWS_PER_YIELD = 256;
+
+    private final Supplier<StoreSnapshot> snapshots;
+    private final String version;
+    private final long reachMs;
+    private final Queue<Waiter> waiters = new ConcurrentLinkedQueue<>();
+
+    private record Waiter(long index, CompletableFuture<@Nullable StoreSnapshot> view) {}
+
+    public ContentHashes(Supplier<StoreSnapshot> snapshots, String version) {
+        this(snapshots, version, REACH_MS);
+    }
+
+    /** @param reachMs how long a caller waits for this member to apply the entry */
+    ContentHashes(Supplier<StoreSnapshot> snapshots, String version, long reachMs) {
+        this.snapshots = snapshots;
+        this.version = version;
+        this.reachMs = reachMs;
+    }
+
+    /** The answer has no hash if this member is already past the index, or does not reach it in time. */
+    public HashAtResponse at(long index) {
+        try (StoreSnapshot view = viewAt(index)) {
+            LogPosition position = AppliedRow.read(view);
+            boolean isExact = position.index() == index && !StateRows.hasPartialEntry(view);
+            return HashAtResponse.newBuilder()
+                    .setContentHash(isExact ? hash(view) : ByteString.EMPTY)
+                    .setLogIndex(position.index())
+                    .setTerm(position.term())
+                    .setVersion(version)
+                    .build();
+        }
+    }
+
+    /** The state at the index if possible, and otherwise the newest one. */
+    private StoreSnapshot viewAt(long index) {
+        Waiter waiter = new Waiter(index, new CompletableFuture<>());
+        // Before the first look, so that the entry cannot be applied unnoticed in between.
+        waiters.add(waiter);
+        try {
+            offer(waiter, view -> AppliedRow.read(view).index() >= index);
+            StoreSnapshot view = waiter.view
+                    .completeOnTimeout(null, reachMs, TimeUnit.MILLISECONDS)
+                    .join();
+            return view == null ? snapshots.get() : view;
+        } finally {
+            waiters.remove(waiter);
+        }
+    }
+
+    private void offer(Waiter waiter, Predicate<StoreView> suits) {
+        StoreSnapshot view = null;
+        boolean taken = false;
+        try {
+            view = snapshots.get();
+            taken = suits.test(view) && waiter.view.complete(view);
+        } catch (RuntimeException e) {
+            waiter.view.completeExceptionally(e);
+        } finally {
+            if (view != null && !taken) {
+                view.close();
+            }
+        }
+    }
+
+    @Override
+    public void applied(long index, Applied applied) {
+        if (applied.isComplete()) {
+            reached(index);
+        }
+    }
+
+    @Override
+    public void replaced(long index) {
+        reached(index);
+    }
+
+    private void reached(long index) {
+        for (Waiter waiter : waiters) {
+            if (waiter.index <= index && !waiter.view.isDone()) {
+                offer(waiter, view -> true);
+            }
+        }
+    }
+
+    /** The same as {@code GetStateHashResponse.content_hash}. */
+    private static ByteString hash(StoreView view) {
+        MessageDigest digest = Bytes.sha256();
+        try (Cursor cursor = view.scan(Tables.RECORDS, Keys.EMPTY, null)) {
+            for (long rows = 1; cursor.next(); rows++) {
+                update(digest, cursor.key());
+                update(digest, cursor.value());
+                if (rows % ROWS_PER_YIELD == 0) {
+                    LockSupport.parkNanos(1);
+                }
+            }
+        }
+        return ByteString.copyFrom(digest.digest());
+    }
+
+    private static void update(MessageDigest digest, byte[] bytes) {
+        digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(bytes.length).array());
+        digest.update(bytes);
+    }
+}

@@ -1,0 +1,218 @@
+package io.meshkit.server.scrub;
+
+import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.ByteString;
+import io.meshkit.api.RegistryException;
+import io.meshkit.internal.v1.HashAtResponse;
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.Member;
+import io.meshkit.raft.Membership;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.server.verbs.waiting.Waits;
+import io.meshkit.storage.CorruptionException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Compares this member's content hash with those of the voters, at the same log entry. That finds records which were
+ * wrong before their checksum was computed.
+ *
+ * <p>Each member judges only itself. It reports corruption only if, in two comparisons in a row, a majority of the
+ * voters runs its version and agrees on another hash (ADR-0042). Thread: its own.
+ */
+public final class HashCheck implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HashCheck.class);
+    private static final long HASH_MS = 600_000;
+    private static final long SCHEDULE_CHECK_MS = 1_000;
+
+    /** The first check comes within this time, so that a node that restarts often is checked too. */
+    private static final long FIRST_CHECK_MS = 600_000;
+
+    private static final int ATTEMPTS_MAX = 6;
+    private static final int LEAD_FACTOR = 4;
+
+    enum Result {
+        AGREED,
+        /** No other member had a hash for the same entry. */
+        INCONCLUSIVE,
+        /** The hashes differ, but nothing shows that this member's is the wrong one. */
+        DISPUTED,
+        OUTVOTED
+    }
+
+    /** What the check needs to know about this member. */
+    public record Self(NodeId id, Path storeDirectory, LongSupplier appliedIndex, Supplier<Membership> membership) {}
+
+    private record Comparison(Result result, String hashes) {}
+
+    private final Self self;
+    private final HashCalls calls;
+    private final FatalHandler fatal;
+    private final MetricRegistry metrics;
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** @param calls must also answer for this member */
+    public HashCheck(Self self, HashCalls calls, FatalHandler fatal, MetricRegistry metrics) {
+        this.self = self;
+        this.calls = calls;
+        this.fatal = fatal;
+        this.metrics = metrics;
+        for (Result result : Result.values()) {
+            count(result, 0);
+        }
+    }
+
+    /** @param intervalMs 0: never */
+    public HashCheck start(LongSupplier intervalMs) {
+        Thread.ofPlatform().name("hash-check").daemon().start(() -> run(intervalMs));
+        return this;
+    }
+
+    private void run(LongSupplier intervalMs) {
+        // Random, so that members which start together do not check together.
+        long waitMsMax = ThreadLocalRandom.current().nextLong(FIRST_CHECK_MS / 2, FIRST_CHECK_MS);
+        long sinceNanos = System.nanoTime();
+        while (pause()) {
+            long waitMs = Math.min(intervalMs.getAsLong(), waitMsMax);
+            if (waitMs > 0 && TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos) >= waitMs) {
+                try {
+                    count(check(), 1);
+                } catch (RuntimeException e) {
+                    LOG.warn("failed to compare the content hashes; will retry", e);
+                }
+                waitMsMax = Long.MAX_VALUE;
+                sinceNanos = System.nanoTime();
+            }
+        }
+    }
+
+    /** False if the node is stopping. */
+    private boolean pause() {
+        try {
+            return !closed.await(SCHEDULE_CHECK_MS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    private void count(Result result, int times) {
+        metrics.counter("meshkit_hash_checks_total{result=\"" + result.name().toLowerCase(Locale.ROOT) + "\"}")
+                .inc(times);
+    }
+
+    Result check() {
+        Comparison comparison = compare();
+        if (comparison.result == Result.OUTVOTED) {
+            // The error may have been in computing the hash, not in the data.
+            comparison = compare();
+        }
+        if (comparison.result == Result.OUTVOTED && closed.getCount() > 0) {
+            fatal.corrupted(new CorruptionException(
+                    self.storeDirectory, "its records differ from those of a majority: " + comparison.hashes));
+        } else if (comparison.result == Result.DISPUTED) {
+            LOG.warn(
+                    "the members' records differ: {}. This node keeps its data, because no majority of its version"
+                            + " contradicts it. If the warning repeats, compare them with: omnirelay quorum hash",
+                    comparison.hashes);
+        }
+        return comparison.result;
+    }
+
+    /** Begins at the applied entry, which suits an idle quorum, and aims further ahead while members are past it. */
+    private Comparison compare() {
+        Membership membership = self.membership.get();
+        List<NodeId> others = membership.voters().stream()
+                .map(Member::id)
+                .filter(voter -> !voter.equals(self.id))
+                .toList();
+        Comparison best = new Comparison(Result.INCONCLUSIVE, "");
+        if (others.isEmpty() || membership.changing() || !membership.contains(self.id)) {
+            return best;
+        }
+        long lead = 0;
+        for (int attempt = 0; attempt < ATTEMPTS_MAX && closed.getCount() > 0; attempt++) {
+            long index = self.appliedIndex.getAsLong() + lead;
+            Map<NodeId, HashAtResponse> answers = ask(others, index);
+            Comparison comparison = judge(answers, membership.voters().size());
+            if (comparison.result != Result.INCONCLUSIVE) {
+                best = comparison;
+            }
+            long overshoot = answers.values().stream()
+                    .filter(answer -> answer.getContentHash().isEmpty())
+                    .mapToLong(answer -> answer.getLogIndex() - index)
+                    .max()
+                    .orElse(Long.MIN_VALUE);
+            if (overshoot == Long.MIN_VALUE || best.result == Result.AGREED || best.result == Result.OUTVOTED) {
+                break;
+            }
+            lead = overshoot >= 0 ? LEAD_FACTOR * (lead + overshoot + 1) : 0;
+        }
+        return best;
+    }
+
+    private Map<NodeId, HashAtResponse> ask(List<NodeId> others, long index) {
+        Map<NodeId, CompletableFuture<HashAtResponse>> asked = new LinkedHashMap<>();
+        others.forEach(member -> asked.put(member, calls.hashAt(member, index, HASH_MS)));
+        asked.put(self.id, calls.hashAt(self.id, index, HASH_MS));
+        Deadline deadline = Deadline.inMs(HASH_MS);
+        Map<NodeId, HashAtResponse> answers = new LinkedHashMap<>();
+        asked.forEach((member, answer) -> {
+            try {
+                answers.put(member, Waits.await(answer, deadline));
+            } catch (RegistryException e) {
+                LOG.debug("{} has not sent its content hash: {}", member, e.getMessage());
+            }
+        });
+        return answers;
+    }
+
+    private Comparison judge(Map<NodeId, HashAtResponse> answers, int voters) {
+        HashAtResponse own = answers.get(self.id);
+        if (own == null || own.getContentHash().isEmpty()) {
+            return new Comparison(Result.INCONCLUSIVE, "");
+        }
+        Result result = Result.INCONCLUSIVE;
+        Map<ByteString, Integer> against = new HashMap<>();
+        StringJoiner hashes = new StringJoiner(", ", "at log index " + own.getLogIndex() + ", ", "");
+        for (Map.Entry<NodeId, HashAtResponse> answer : answers.entrySet()) {
+            HashAtResponse other = answer.getValue();
+            // Another term means another log, which is for HistoryWatch to report.
+            if (other.getContentHash().isEmpty() || other.getTerm() != own.getTerm()) {
+                continue;
+            }
+            hashes.add(answer.getKey() + " has " + HexFormat.of().formatHex(other.getContentHash().toByteArray()));
+            if (!other.getContentHash().equals(own.getContentHash())) {
+                result = Result.DISPUTED;
+                // Between versions, the cause is more likely a bug in one of them, and a new copy would not help.
+                if (other.getVersion().equals(own.getVersion())) {
+                    against.merge(other.getContentHash(), 1, Integer::sum);
+                }
+            } else if (result == Result.INCONCLUSIVE && !answer.getKey().equals(self.id)) {
+                result = Result.AGREED;
+            }
+        }
+        boolean isOutvoted = against.values().stream().anyMatch(votes -> votes > voters / 2);
+        return new Comparison(isOutvoted ? Result.OUTVOTED : result, hashes.toString());
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+    }
+}

@@ -1,0 +1,50 @@
+package io.meshkit.server.scrub;
+
+import io.meshkit.raft.LostData;
+import io.meshkit.raft.RatisReplica;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.log.LogVerifier;
+import io.meshkit.storage.DurableFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.function.LongConsumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The data directory of a running member. Its file {@code last-scrub} holds the time when the last scrub passed. */
+public record MemberData(RatisReplica replica, ReplicaConfig config) implements Scrubber.Data {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberData.class);
+
+    @Override
+    public void verify(LongConsumer bytesRead) throws IOException {
+        LostData.verifyFiles(config);
+        replica.verifyStore(bytesRead);
+        LogVerifier.verify(config, bytesRead);
+    }
+
+    @Override
+    public long passedMs() {
+        try {
+            return Instant.parse(Files.readString(file()).strip()).toEpochMilli();
+        } catch (IOException | DateTimeParseException | ArithmeticException e) {
+            // A missing or damaged record only makes the next scrub come earlier.
+            return 0;
+        }
+    }
+
+    @Override
+    public void passed(long timeMs) {
+        try {
+            DurableFiles.replace(file(), Instant.ofEpochMilli(timeMs) + "\n");
+        } catch (IOException e) {
+            LOG.warn("cannot write {}; the node will scrub again after its next start", file(), e);
+        }
+    }
+
+    private Path file() {
+        return config.directory().resolve("last-scrub");
+    }
+}

@@ -1,0 +1,39 @@
+package io.meshkit.server.scrub;
+
+import io.meshkit.raft.Membership;
+import io.meshkit.raft.NodeId;
+
+/**
+ * When a member scrubs. The members' turns are spread evenly over each interval of wall time, so a restart does not
+ * postpone a turn.
+ *
+ * @param intervalMs 0: never
+ * @param place      of this member among the members, from 0
+ */
+public record ScrubSchedule(long intervalMs, int place, int members) {
+    /** Members that start together, and have all missed their turns, catch up this far apart. */
+    private static final long CATCH_UP_STEP_MS = 120_000;
+
+    public static ScrubSchedule of(long intervalMs, NodeId self, Membership membership) {
+        long before = membership.members().stream()
+                .filter(member -> member.id().value().compareTo(self.value()) < 0)
+                .count();
+        return new ScrubSchedule(
+                intervalMs, (int) before, Math.max(1, membership.members().size()));
+    }
+
+    /**
+     * @param passedMs when the last scrub passed, Unix ms; 0 if none has
+     * @param idleMs   time since the node started or a scrub ended
+     */
+    boolean isDue(long nowMs, long passedMs, long idleMs) {
+        if (intervalMs == 0) {
+            return false;
+        }
+        long shareMs = intervalMs / members;
+        long turnMs = nowMs - Math.floorMod(nowMs - place * shareMs, intervalMs);
+        // A time in the future was recorded while the clock was wrong.
+        boolean missed = passedMs < turnMs || passedMs > nowMs;
+        return missed && idleMs >= (place + 1) * Math.min(CATCH_UP_STEP_MS, shareMs / 2);
+    }
+}

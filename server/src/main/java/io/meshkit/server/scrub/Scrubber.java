@@ -1,0 +1,236 @@
+package io.meshkit.server.scrub;
+
+import com.codahale.metrics.Counter;
+import com.codahale.metrics.Gauge;
+import com.codahale.metrics.MetricRegistry;
+import com.google.protobuf.util.Timestamps;
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.NodeId;
+import io.meshkit.server.clock.NodeClock;
+import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.CorruptionException;
+import io.meshkit.v1.Scrub;
+import io.meshkit.v1.Scrub.State;
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Verifies this member's files at a limited rate, on a schedule and on request, one scrub at a time.
+ *
+ * <p>Thread: any number; the scrubs run on a thread of their own, which never holds the lock while it uses the disk.
+ */
+public final class Scrubber implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+    private static final long SCHEDULE_CHECK_MS = 1_000;
+
+    /** The files of a member. */
+    public interface Data {
+        /** As {@link io.meshkit.storage.OrderedStore#verify}. */
+        void verify(LongConsumer bytesRead) throws IOException;
+
+        /** When the last scrub passed, also before a restart, Unix ms; 0 if that is not known. */
+        long passedMs();
+
+        void passed(long timeMs);
+    }
+
+    private final NodeId self;
+    private final Data data;
+    private final Supplier<ScrubSchedule> schedule;
+    private final LongSupplier bytesPerSecond;
+    private final NodeClock clock;
+    private final FatalHandler fatal;
+    private final Counter bytesRead;
+    /** Ids continue from the time of the start, so that the id of an earlier start names no scrub of this one. */
+    private final long idBeforeFirst;
+
+    private volatile long passedMs;
+    /** When the bytes read so far are within the rate. Thread: the scrubber's. */
+    private long paidNanos;
+
+    // Guarded by this.
+    private long lastId;
+    private Scrub running = Scrub.getDefaultInstance();
+    private Scrub ended = Scrub.getDefaultInstance();
+    private boolean closed;
+
+    /** @param bytesPerSecond 0: no limit */
+    public Scrubber(
+            NodeId self,
+            Data data,
+            Supplier<ScrubSchedule> schedule,
+            LongSupplier bytesPerSecond,
+            NodeClock clock,
+            FatalHandler fatal,
+            MetricRegistry metrics) {
+        this.self = self;
+        this.data = data;
+        this.schedule = schedule;
+        this.bytesPerSecond = bytesPerSecond;
+        this.clock = clock;
+        this.fatal = fatal;
+        this.idBeforeFirst = clock.millis();
+        this.lastId = idBeforeFirst;
+        this.passedMs = data.passedMs();
+        this.bytesRead = metrics.counter("meshkit_scrub_read_bytes_total");
+        metrics.register("meshkit_scrub_last_success_timestamp_seconds", (Gauge<Long>) () -> passedMs / 1_000);
+    }
+
+    public Scrubber start() {
+        long startedNanos = clock.nanos();
+        Thread.ofPlatform().name("scrub").daemon().start(() -> run(startedNanos));
+        return this;
+    }
+
+    /** Returns the id of a scrub that begins after this call. A running one may have passed the damage already. */
+    synchronized long request() {
+        if (!isRequested()) {
+            lastId++;
+            notifyAll();
+        }
+        return lastId;
+    }
+
+    private synchronized boolean isRequested() {
+        return lastId > Math.max(idBeforeFirst, running.getId());
+    }
+
+    /**
+     * The scrub once it has ended, or as it is at the deadline.
+     *
+     * @param id 0: the newest
+     * @throws RegistryException NOT_FOUND if there is no such scrub
+     */
+    synchronized Scrub await(long id, Deadline deadline) {
+        long wanted = id == 0 ? lastId : id;
+        if (wanted <= idBeforeFirst || wanted > lastId) {
+            throw RegistryException.of(
+                    ErrorCode.NOT_FOUND,
+                    self + " has had no " + (id == 0 ? "scrub" : "scrub " + id) + " since it started",
+                    "start one: omnirelay quorum scrub " + self);
+        }
+        boolean isOpen = true;
+        while (isOpen && ended.getId() < wanted && !deadline.passed()) {
+            isOpen = pause(deadline.remainingMs());
+        }
+        if (ended.getId() >= wanted) {
+            return ended;
+        }
+        return running.getId() == wanted ? running : scrub(wanted, State.QUEUED).build();
+    }
+
+    private Scrub.Builder scrub(long id, State state) {
+        return Scrub.newBuilder().setNode(self.value()).setId(id).setState(state);
+    }
+
+    private void run(long startedNanos) {
+        long idleSinceNanos = startedNanos;
+        do {
+            long idleMs = TimeUnit.NANOSECONDS.toMillis(clock.nanos() - idleSinceNanos);
+            if (begin(schedule.get().isDue(clock.millis(), passedMs, idleMs))) {
+                verify();
+                idleSinceNanos = clock.nanos();
+            }
+        } while (awaitRequest());
+    }
+
+    private synchronized boolean awaitRequest() {
+        return isRequested() ? !closed : pause(SCHEDULE_CHECK_MS);
+    }
+
+    private synchronized boolean begin(boolean isDue) {
+        if (!isDue && !isRequested()) {
+            return false;
+        }
+        running = scrub(request(), State.RUNNING)
+                .setStartTime(Timestamps.fromMillis(clock.millis()))
+                .build();
+        return true;
+    }
+
+    private void verify() {
+        paidNanos = System.nanoTime();
+        try {
+            data.verify(this::read);
+            passedMs = clock.millis();
+            data.passed(passedMs);
+            end(Scrub.newBuilder().setState(State.PASSED));
+        } catch (IOException | RuntimeException e) {
+            Optional<CorruptionException> damage = CorruptionException.in(e);
+            Scrub.Builder result = damage.map(found -> Scrub.newBuilder()
+                            .setState(State.CORRUPTED)
+                            .setFile(found.file().toString())
+                            .setProblem(String.valueOf(found.getMessage())))
+                    .orElseGet(() -> Scrub.newBuilder().setState(State.FAILED).setProblem(e.toString()));
+            // First the result, so that a waiting caller gets it before the node stops serving.
+            if (end(result)) {
+                damage.ifPresentOrElse(fatal::corrupted, () -> LOG.warn("the scrub failed; will retry", e));
+            }
+        }
+    }
+
+    /** False if the node is stopping: its files may be closed or moved by now, so the result means nothing. */
+    private synchronized boolean end(Scrub.Builder result) {
+        if (closed) {
+            return false;
+        }
+        ended = running.toBuilder()
+                .mergeFrom(result.build())
+                .setEndTime(Timestamps.fromMillis(clock.millis()))
+                .build();
+        notifyAll();
+        if (ended.getState() == State.PASSED) {
+            LOG.info("the scrub has read {} bytes and found no damage", ended.getBytesRead());
+        }
+        return true;
+    }
+
+    private synchronized void read(long bytes) {
+        bytesRead.inc(bytes);
+        running = running.toBuilder().setBytesRead(running.getBytesRead() + bytes).build();
+        long rate = bytesPerSecond.getAsLong();
+        // Time that the disk has taken counts, but is not saved up for a burst.
+        paidNanos += rate == 0 ? 0 : (long) (bytes * 1e9 / rate);
+        if (paidNanos - System.nanoTime() < 0) {
+            paidNanos = System.nanoTime();
+        }
+        Deadline paid = new Deadline(paidNanos);
+        boolean isOpen = !closed;
+        while (isOpen && !paid.passed()) {
+            isOpen = pause(paid.remainingMs());
+        }
+        if (!isOpen) {
+            throw new CancellationException("the node is stopping");
+        }
+    }
+
+    /** Waits for a change, or at most this long. False if the node is stopping. */
+    @SuppressWarnings("WaitNotInLoop") // The callers have the loops.
+    private synchronized boolean pause(long ms) {
+        try {
+            if (!closed) {
+                wait(Math.max(1, ms));
+            }
+            return !closed;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Cancels a running scrub. Does not wait for it, because the disk may hang. */
+    @Override
+    public synchronized void close() {
+        closed = true;
+        notifyAll();
+    }
+}

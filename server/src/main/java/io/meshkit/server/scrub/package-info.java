@@ -1,0 +1,8 @@
+/**
+ * Finds damage before a read or a write meets it: the scrub verifies the checksums of this member's files, and the hash
+ * check compares its records with those of the other members.
+ */
+@NullMarked
+package io.meshkit.server.scrub;
+
+import org.jspecify.annotations.NullMarked;

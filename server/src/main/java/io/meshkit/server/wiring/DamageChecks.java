@@ -1,0 +1,83 @@
+package io.meshkit.server.wiring;
+
+import io.grpc.BindableService;
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.NodeId;
+import io.meshkit.raft.RaftTls;
+import io.meshkit.raft.RatisReplica;
+import io.meshkit.raft.Replica;
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.server.config.ServerConfig;
+import io.meshkit.server.internode.GrpcHashCalls;
+import io.meshkit.server.internode.HashNodeService;
+import io.meshkit.server.members.QuorumMembers;
+import io.meshkit.server.scrub.ContentHashes;
+import io.meshkit.server.scrub.HashCalls;
+import io.meshkit.server.scrub.HashCheck;
+import io.meshkit.server.scrub.MemberData;
+import io.meshkit.server.scrub.ScrubSchedule;
+import io.meshkit.server.scrub.ScrubVerbs;
+import io.meshkit.server.scrub.Scrubber;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+
+/** Starts the background checks for damaged data; closing the node stops them. */
+public final class DamageChecks {
+    private DamageChecks() {}
+
+    static ScrubVerbs startScrubs(NodeContext node, Replica replica, FatalHandler fatal) {
+        if (!(replica instanceof RatisReplica member)) {
+            return new ScrubVerbs(null);
+        }
+        LongSupplier intervalMs =
+                node.liveNumber("scrub interval", now -> now.scrubbing().intervalMs());
+        Scrubber scrubber = new Scrubber(
+                member.self(),
+                new MemberData(member, files(node)),
+                () -> ScrubSchedule.of(intervalMs.getAsLong(), member.self(), member.membership()),
+                node.liveNumber("scrub rate", now -> now.scrubbing().bytesPerSecond()),
+                node.clock(),
+                fatal,
+                node.metrics());
+        return new ScrubVerbs(node.closing().add("scrub", scrubber.start()));
+    }
+
+    /** Returns the service for the node port, through which the other members ask for this one's hash. */
+    public static BindableService startHashChecks(
+            NodeContext node, RatisReplica replica, MemberLinks members, AppliedEntries entries, FatalHandler fatal) {
+        ContentHashes hashes = new ContentHashes(replica::snapshot, node.version());
+        entries.tell(hashes, replica);
+        HashCalls others = new GrpcHashCalls(members.channels());
+        HashCheck check = new HashCheck(
+                new HashCheck.Self(
+                        replica.self(),
+                        files(node).storeDirectory(),
+                        () -> replica.applied().index(),
+                        replica::membership),
+                (member, index, timeoutMs) -> member.equals(replica.self())
+                        ? CompletableFuture.supplyAsync(() -> hashes.at(index), node.executor())
+                        : others.hashAt(member, index, timeoutMs),
+                fatal,
+                node.metrics());
+        LongSupplier intervalMs =
+                node.liveNumber("hash check interval", now -> now.scrubbing().hashCheckIntervalMs());
+        node.closing().add("hash check", check.start(intervalMs));
+        return new HashNodeService(hashes);
+    }
+
+    /** Only the ids and the paths of this configuration are used. */
+    private static ReplicaConfig files(NodeContext node) {
+        ServerConfig config = node.config();
+        return ReplicaConfig.of(
+                new NodeId(config.node()),
+                config.clusterId(),
+                config.members().stream().map(QuorumMembers::of).toList(),
+                config.dataDirectory(),
+                new RaftTls(
+                        config.raftTls().certificate(),
+                        config.raftTls().key(),
+                        config.raftTls().ca(),
+                        Optional.empty()));
+    }
+}
