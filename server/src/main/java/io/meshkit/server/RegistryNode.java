@@ -43,6 +43,9 @@ import io.meshkit.server.wiring.ReplicaConfigs;
 import io.meshkit.storage.StoreSnapshot;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
+import io.grpc.BindableService;
+import io.meshkit.server.wiring.DamageChecks;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -155,7 +158,9 @@ final class RegistryNode implements AutoCloseable {
                 disk,
                 () -> replica.trouble().or(memberWatch::trouble));
         Quarantine quarantine = new Quarantine(replica, answers.diskProblems(), repairs);
-        start.run("node port", () -> serveMembers(node, members, answers, quarantine));
+        List<BindableService> damageServices = List.of(
+                new RepairNodeService(quarantine), DamageChecks.startHashChecks(node, replica, members, entries, fatal));
+        start.run("node port", () -> serveMembers(node, members, answers, damageServices));
         start.run(
                 "client ports",
                 () -> ClientService.start(
@@ -215,8 +220,13 @@ final class RegistryNode implements AutoCloseable {
         return memberWatch;
     }
 
-    private static void serveMembers(NodeContext node, MemberLinks members, NodeAnswers answers, Quarantine quarantine) throws IOException {
+    private static void serveMembers(NodeContext node, MemberLinks members, NodeAnswers answers, List<BindableService> more) throws IOException {
         RenewalAnswers renewals = answers.bootstrapping().renewals(answers.proposals());
+        List<BindableService> services = new ArrayList<>(more);
+        services.add(new LeaseNodeService(answers.leases()));
+        services.add(new AuthorityNodeService(answers.authorities()));
+        services.add(new ClockNodeService(answers.clocks()));
+        services.add(new MemberNodeService(answers.replica(), answers.members(), answers.upgrades(), renewals));
         node.closing()
                 .add(
                         "node port",
@@ -230,13 +240,7 @@ final class RegistryNode implements AutoCloseable {
                                 answers.log(),
                                 node.liveNumber(
                                         "checkpoint rate", now -> now.limits().checkpointBytesPerSecond()),
-                                List.of(
-                                        new LeaseNodeService(answers.leases()),
-                                        new AuthorityNodeService(answers.authorities()),
-                                        new ClockNodeService(answers.clocks()),
-                                        new RepairNodeService(quarantine),
-                                        new MemberNodeService(
-                                                answers.replica(), answers.members(), answers.upgrades(), renewals)),
+                                services,
                                 node.tracing(),
                                 node.clock(),
                                 node.executor()));
