@@ -13,6 +13,7 @@ import io.meshkit.raft.StartupException;
 import io.meshkit.raft.StateFunction;
 import io.meshkit.raft.StoreOpener;
 import io.meshkit.raft.identity.DataDirectory;
+import io.meshkit.raft.identity.RecoveredDirectory;
 import io.meshkit.raft.log.FailedEntries;
 import io.meshkit.raft.log.LogFiles;
 import io.meshkit.storage.CorruptionException;
@@ -77,6 +78,7 @@ public final class OfflineReplica implements AutoCloseable {
             Path survivor, UUID clusterId, StateFunction state, StoreOpener opener, Path scratch)
             throws StartupException, IOException {
         ReplicaConfig original = config(DataDirectory.memberOf(survivor, clusterId), clusterId, survivor);
+        RecoveredDirectory.requireUnmixed(survivor);
         Path storeSource = new StoreDirectories(original.storeDirectory()).requireLive();
         Path logSource = RatisSettings.directory(original);
         Path store = copy(storeSource, scratch.resolve("store"));
@@ -179,6 +181,7 @@ public final class OfflineReplica implements AutoCloseable {
             ReplicaConfig config = config(member.getKey(), clusterId, Files.createDirectories(member.getValue()));
             DataDirectory.formatRecovered(config, position.term());
             store.checkpoint(new StoreDirectories(config.storeDirectory()).recover());
+            RecoveredDirectory.seal(config, position.index(), directories.keySet());
             DurableFiles.syncTree(config.directory());
         }
     }
