@@ -24,8 +24,8 @@ public final class Checkers {
     private static final SequencedMap<String, List<Checker>> BY_WORKLOAD = byWorkload(Budget.defaults());
 
     /** Checkers of guarantees that hold for any workload; used if the history has events for them. */
-    private static final List<Checker> ALWAYS =
-            List.of(new Revisions(), new ExactlyOnce(), new AuditState(), new StateHash(), new Watch());
+    private static final List<Checker> ALWAYS = List.of(
+            new Revisions(), new ExactlyOnce(), new AuditState(), new StateHash(), new Watch(), new DiskTolerance());
 
     private Checkers() {}
 

@@ -104,7 +104,7 @@ public final class Revisions implements Checker {
     }
 
     /** Excludes replays and calls that changed nothing, which rightly return an old revision. */
-    private static boolean isChange(Attempt attempt) {
+    static boolean isChange(Attempt attempt) {
         return !isRead(attempt)
                 && !attempt.f().equals("txn")
                 && attempt.isOkWithChange()

@@ -1,44 +1,78 @@
 package io.meshkit.jepsen.disk;
 
 import java.io.IOException;
-import java.io.RandomAccessFile;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 
-/** Flips one bit in one file of a tree. */
+/** A bit that was flipped in a file. */
 public final class BitFlip {
-    private BitFlip() {}
+    /** So many bytes up to the flipped bit tell the damaged file from a new one with the same name. */
+    private static final int CONTEXT_BYTES = 64;
+
+    private final Path file;
+    private final long from;
+    private final byte[] damaged;
+    private final String position;
+
+    private BitFlip(Path file, long from, byte[] damaged, String position) {
+        this.file = file;
+        this.from = from;
+        this.damaged = damaged;
+        this.position = position;
+    }
 
     /**
-     * Flips a bit.
+     * Flips a bit in one of the tree's files that have content.
      *
-     * @param tree    must have at least one file with content
-     * @param without names of files to leave alone
-     * @return the position, for people
+     * @param eligible is given the path within the tree
      * @throws IOException if there is no such file, or the bit did not change
      */
-    public static String flip(Path tree, List<String> without, Random random) throws IOException {
+    public static BitFlip flip(Path tree, Predicate<Path> eligible, Random random) throws IOException {
         List<Path> files = Trees.files(tree).stream()
-                .filter(file -> !without.contains(String.valueOf(file.getFileName())))
+                .filter(file -> eligible.test(tree.relativize(file)))
                 .toList();
         if (files.isEmpty()) {
             throw new IOException("no file with content in " + tree);
         }
         Path file = files.get(random.nextInt(files.size()));
-        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
-            long offset = random.nextLong(open.length());
-            int bit = random.nextInt(8);
-            open.seek(offset);
-            int before = open.read();
-            open.seek(offset);
-            open.write(before ^ (1 << bit));
-            open.getFD().sync();
-            open.seek(offset);
-            if (open.read() == before) {
+        try (FileChannel open = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            long offset = random.nextLong(open.size());
+            int bit = random.nextInt(Byte.SIZE);
+            long from = Math.max(0, offset + 1 - CONTEXT_BYTES);
+            byte[] bytes = read(open, from, (int) (offset + 1 - from));
+            bytes[bytes.length - 1] ^= (byte) (1 << bit);
+            open.write(ByteBuffer.wrap(bytes, bytes.length - 1, 1), offset);
+            open.force(true);
+            if (!Arrays.equals(read(open, from, bytes.length), bytes)) {
                 throw new IOException("the bit did not change");
             }
-            return tree.relativize(file) + " byte " + offset + " bit " + bit;
+            return new BitFlip(file, from, bytes, tree.relativize(file) + " byte " + offset + " bit " + bit);
         }
+    }
+
+    /** The file, byte and bit, for people. */
+    public String position() {
+        return position;
+    }
+
+    /** Whether the damaged file is still in its place. */
+    public boolean remains() throws IOException {
+        try (FileChannel open = FileChannel.open(file)) {
+            return Arrays.equals(read(open, from, damaged.length), damaged);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+
+    private static byte[] read(FileChannel file, long from, int length) throws IOException {
+        return Channels.newInputStream(file.position(from)).readNBytes(length);
     }
 }

@@ -8,7 +8,7 @@ import java.util.Random;
 
 /**
  * An ext4 file system on a disk whose power fails during a write: some unsynced data is lost and some is kept, in files
- * and journal alike. Thread: one.
+ * and journal alike. The disk can also be slow, or hang. Thread: one.
  */
 public final class TearingDisk {
     private final VolatileDisk below;
@@ -39,6 +39,16 @@ public final class TearingDisk {
     /** The same file system, for a failure in which all unsynced data is lost. */
     public PowerDisk asPowerDisk() {
         return fileSystem;
+    }
+
+    /** From now on every sync of the disk takes this long, and all other operations queue behind it; 0 ends that. */
+    public void delaySyncs(long ms) {
+        below.delaySyncs(ms);
+    }
+
+    /** The number of syncs that have had to wait so far. */
+    public long delayedSyncs() {
+        return below.delayedSyncs();
     }
 
     /** Makes the power fail during the next sync. */

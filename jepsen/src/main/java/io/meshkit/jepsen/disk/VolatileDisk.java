@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 
 /**
  * A disk with a volatile cache: when its power fails, each sector written since the last sync may be lost or kept, in
@@ -35,6 +37,9 @@ final class VolatileDisk implements ServedFile.Content {
     private long handlesOfThePast;
 
     private State state = State.ON;
+
+    private long syncDelayMs;
+    private long delayedSyncs;
 
     private enum State {
         ON,
@@ -97,10 +102,11 @@ final class VolatileDisk implements ServedFile.Content {
 
     @Override
     public synchronized void sync(long handle) throws IOException {
+        delay();
         requirePower(handle);
         if (state == State.ABOUT_TO_FAIL && differing(SECTOR).size() > 1) {
             state = State.FAILING;
-            holdUp();
+            waitWhile(() -> state == State.FAILING, () -> HOLD_MS);
             throw new IOException("the power has failed");
         }
         for (Map.Entry<Long, byte[]> page : unsynced.entrySet()) {
@@ -127,6 +133,26 @@ final class VolatileDisk implements ServedFile.Content {
             // Until the page is complete, or the image ends.
         }
         return page.array();
+    }
+
+    // --- Slow and hanging syncs ---
+
+    /** From now on every sync takes this long, including one that is waiting; 0 ends that. */
+    synchronized void delaySyncs(long ms) {
+        syncDelayMs = ms;
+        notifyAll();
+    }
+
+    /** The number of syncs that have had to wait so far. */
+    synchronized long delayedSyncs() {
+        return delayedSyncs;
+    }
+
+    private void delay() throws InterruptedIOException {
+        if (syncDelayMs > 0) {
+            delayedSyncs++;
+            waitWhile(() -> true, () -> syncDelayMs);
+        }
     }
 
     // --- Power failures ---
@@ -180,15 +206,20 @@ final class VolatileDisk implements ServedFile.Content {
         return pieces;
     }
 
-    private void holdUp() throws InterruptedIOException {
-        long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(HOLD_MS);
+    /** Releases the monitor meanwhile. The condition and the limit are read again after each notification. */
+    private void waitWhile(BooleanSupplier condition, LongSupplier limitMs) throws InterruptedIOException {
+        long start = System.nanoTime();
         try {
-            while (state == State.FAILING && System.nanoTime() < end) {
-                TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
+            while (condition.getAsBoolean()) {
+                long leftNanos = TimeUnit.MILLISECONDS.toNanos(limitMs.getAsLong()) - (System.nanoTime() - start);
+                if (leftNanos <= 0) {
+                    return;
+                }
+                TimeUnit.NANOSECONDS.timedWait(this, leftNanos);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the power fails");
+            throw new InterruptedIOException("interrupted during a sync");
         }
     }
 }

@@ -177,7 +177,7 @@ record InstallNemesis() implements Nemesis {
         return ends.stream().mapToLong(Long::longValue).max().orElse(Long.MAX_VALUE);
     }
 
-    private static void createSnapshot(Cluster cluster, Node node) {
+    static void createSnapshot(Cluster cluster, Node node) {
         try {
             cluster.operator()
                     .call(

@@ -30,9 +30,11 @@ public final class Nemeses {
         nemeses.add(() -> new LossNemesis(LossNemesis.PERCENT_DEFAULT));
         nemeses.add(DiskFullNemesis::new);
         nemeses.add(DiskLowNemesis::new);
+        for (DiskNemesis.Kind kind : DiskNemesis.Kind.values()) {
+            nemeses.add(() -> new DiskNemesis(kind));
+        }
         nemeses.add(PowerNemesis::new);
         nemeses.add(TornWriteNemesis::new);
-        nemeses.add(BitFlipNemesis::new);
         nemeses.add(ClockNemesis::small);
         nemeses.add(ClockNemesis::large);
         nemeses.add(MemberNemesis::new);

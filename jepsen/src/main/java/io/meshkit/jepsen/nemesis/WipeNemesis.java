@@ -56,13 +56,17 @@ record WipeNemesis() implements Nemesis {
     static boolean returns(Arena arena, Node node) throws InterruptedException {
         long start = System.nanoTime();
         while (node.isRunning() && System.nanoTime() - start < TimeUnit.MILLISECONDS.toNanos(RETURN_LIMIT_MS)) {
-            GetQuorumStatusResponse status = arena.cluster().ask().get(node.id());
-            if (status != null && status.getReady() && votes(status)) {
+            if (servesAndVotes(arena, node)) {
                 return true;
             }
             Thread.sleep(PAUSE_MS);
         }
         return false;
+    }
+
+    static boolean servesAndVotes(Arena arena, Node node) {
+        GetQuorumStatusResponse status = arena.cluster().ask().get(node.id());
+        return status != null && status.getReady() && votes(status);
     }
 
     private static boolean votes(GetQuorumStatusResponse status) {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class BitFlipTest {
+    private static final Predicate<Path> NOT_THE_LOCK = file -> !file.endsWith("LOCK");
+
     @TempDir
     Path directory;
 
@@ -24,7 +26,7 @@ class BitFlipTest {
             Files.write(directory.resolve("LOCK"), new byte[] {1});
             Files.write(directory.resolve("empty"), new byte[0]);
 
-            String where = BitFlip.flip(directory, List.of("LOCK"), new Random(seed));
+            BitFlip flip = BitFlip.flip(directory, NOT_THE_LOCK, new Random(seed));
 
             byte[] after = Files.readAllBytes(file);
             int bits = 0;
@@ -32,8 +34,13 @@ class BitFlipTest {
                 bits += Integer.bitCount((before[i] ^ after[i]) & 0xff);
             }
             assertThat(bits).isEqualTo(1);
-            assertThat(where).startsWith("log byte ");
+            assertThat(flip.position()).startsWith("log byte ");
             assertThat(Files.readAllBytes(directory.resolve("LOCK"))).containsExactly(1);
+            assertThat(flip.remains()).isTrue();
+            Files.write(file, before);
+            assertThat(flip.remains()).isFalse();
+            Files.delete(file);
+            assertThat(flip.remains()).isFalse();
         }
     }
 
@@ -41,7 +48,7 @@ class BitFlipTest {
     void flip_nothingToFlip_isRefused() throws Exception {
         Files.write(directory.resolve("LOCK"), new byte[] {1});
 
-        assertThatThrownBy(() -> BitFlip.flip(directory, List.of("LOCK"), new Random(1)))
+        assertThatThrownBy(() -> BitFlip.flip(directory, NOT_THE_LOCK, new Random(1)))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("no file with content");
     }

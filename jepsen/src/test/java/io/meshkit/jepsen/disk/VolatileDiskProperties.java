@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.jepsen.disk.TearingDisk.Torn;
+import io.meshkit.process.Poller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -13,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
@@ -124,5 +127,31 @@ class VolatileDiskProperties {
         ByteBuffer all = ByteBuffer.allocate(SIZE);
         disk.read(handle, 0, all);
         return all.array();
+    }
+
+    @Example
+    void hangingSync_returnsOnlyWhenTheDelayEnds() throws Exception {
+        Path image = Files.createTempFile("volatile", ".img");
+        try (FileChannel file = FileChannel.open(image, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            file.write(ByteBuffer.allocate(SIZE));
+            VolatileDisk disk = new VolatileDisk(file);
+            long handle = disk.open();
+            disk.write(handle, 0, ByteBuffer.wrap(new byte[] {7}));
+            disk.delaySyncs(Long.MAX_VALUE);
+            FutureTask<Boolean> sync = new FutureTask<>(() -> {
+                disk.sync(handle);
+                return true;
+            });
+            Thread.ofPlatform().daemon().start(sync);
+
+            assertThat(Poller.await(30_000, 1, () -> disk.delayedSyncs() == 1)).isTrue();
+            assertThat(Files.readAllBytes(image)[0]).isZero();
+            disk.delaySyncs(0);
+
+            assertThat(sync.get(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(Files.readAllBytes(image)[0]).isEqualTo((byte) 7);
+        } finally {
+            Files.delete(image);
+        }
     }
 }

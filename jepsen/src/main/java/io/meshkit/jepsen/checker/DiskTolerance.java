@@ -1,0 +1,108 @@
+package io.meshkit.jepsen.checker;
+
+import com.google.gson.JsonObject;
+import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.History;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A failing disk costs one member, never the quorum. While one member's disk is hung, slow or corrupted, writes through
+ * the others resume within a bound, and afterwards the member serves and votes again without an operator.
+ */
+public final class DiskTolerance implements Checker {
+    /** In the value of a fault's start: the longest time without a fast write through another node. */
+    public static final String BOUND_MS = "writesResumeMs";
+
+    /** In the value of a fault's stop, and above 0, if the member has not recovered. */
+    public static final String NOT_RECOVERED = "members that did not recover";
+
+    /** A write that takes this long does not count. A slow disk needs at least this long for each sync. */
+    public static final long SLOW_WRITE_MS = 1_000;
+
+    /** The leader answers these from memory. */
+    private static final Set<String> KEEP_ALIVES = Set.of("lease-keepalive", "lock-renew");
+
+    private static final String FAULTS = "disk faults";
+    private static final String LONGEST = "longest time without a fast write in ms";
+
+    @Override
+    public String name() {
+        return "disk-tolerance";
+    }
+
+    @Override
+    public boolean appliesTo(History history) {
+        return history.events().stream().anyMatch(DiskTolerance::startsFault);
+    }
+
+    private static boolean startsFault(Event event) {
+        return event.process().equals("nemesis") && event.value() instanceof JsonObject fault && fault.has(BOUND_MS);
+    }
+
+    @Override
+    public Judgement check(History history) {
+        Findings findings = new Findings(name());
+        List<Attempt> attempts = Attempt.of(history);
+        Event start = null;
+        for (Event event : history.events()) {
+            if (startsFault(event)) {
+                start = event;
+            } else if (start != null && event.f().equals(start.f().replace("start-", "stop-"))) {
+                judge(findings, start, event, attempts);
+                start = null;
+            }
+        }
+        return findings.judge(FAULTS);
+    }
+
+    private static void judge(Findings findings, Event start, Event stop, List<Attempt> attempts) {
+        JsonObject fault = Members.object(start.value());
+        String node = Members.text(fault, "node");
+        long boundMs = Members.number(fault, BOUND_MS);
+        List<Attempt> during = attempts.stream()
+                .filter(attempt -> attempt.invoke().index() > start.index()
+                        && attempt.invoke().index() < stop.index())
+                .toList();
+        if (during.isEmpty()) {
+            findings.unknown("there was no load during " + Shown.event(start));
+            return;
+        }
+        long lastNanos = start.timeNanos();
+        long longestNanos = 0;
+        for (Attempt attempt : during) {
+            if (!node.equals(attempt.text("node")) && isFastWrite(attempt, attempt.completion(), stop)) {
+                longestNanos = Math.max(longestNanos, attempt.invoke().timeNanos() - lastNanos);
+                lastNanos = attempt.invoke().timeNanos();
+            }
+        }
+        long longestMs = TimeUnit.NANOSECONDS.toMillis(Math.max(longestNanos, stop.timeNanos() - lastNanos));
+        findings.count(FAULTS, 1).count(LONGEST, Math.max(0, longestMs - findings.counted(LONGEST)));
+        if (longestMs > boundMs) {
+            findings.violation(
+                    "the disk of " + node + " has stopped the writes through the other members",
+                    List.of(start, stop),
+                    "for " + longestMs + " ms no write succeeded within " + SLOW_WRITE_MS + " ms, and " + boundMs
+                            + " ms are allowed");
+        }
+        if (stop.value() instanceof JsonObject evidence && evidence.has(NOT_RECOVERED)) {
+            findings.violation(
+                    node + " has not recovered by itself",
+                    List.of(start, stop),
+                    "it must serve and vote again on sound data, without an operator");
+        }
+    }
+
+    /** A write that ends after the fault may have waited for its end. */
+    private static boolean isFastWrite(Attempt attempt, @Nullable Event completion, Event stop) {
+        boolean isWrite = attempt.f().equals("txn")
+                ? attempt.isOk() && attempt.asked().toString().contains("\"append\"")
+                : Revisions.isChange(attempt) && !KEEP_ALIVES.contains(attempt.f());
+        return isWrite
+                && completion != null
+                && completion.index() < stop.index()
+                && completion.timeNanos() - attempt.invoke().timeNanos() < TimeUnit.MILLISECONDS.toNanos(SLOW_WRITE_MS);
+    }
+}

@@ -1,0 +1,111 @@
+package io.meshkit.jepsen.nemesis;
+
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.jepsen.checker.DiskTolerance;
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.disk.BitFlip;
+import io.meshkit.jepsen.disk.Trees;
+import io.meshkit.process.Poller;
+import io.meshkit.v1.Scrub;
+import io.meshkit.v1.ScrubServiceGrpc;
+import io.meshkit.v1.StartScrubRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.SequencedMap;
+
+/** Flips a bit in a member's files. The member has recovered when it serves, votes and passes a scrub. */
+final class Corruption {
+    /** Files whose content does not matter: locks, and RocksDB's text log. */
+    private static final List<String> WITHOUT_CONTENT = List.of("LOCK", "lock", "LOG", "in_use.lock");
+
+    /** Where a member keeps the data that it has set aside. */
+    private static final String SET_ASIDE = "damaged";
+
+    private static final Duration SCRUB_LIMIT = Duration.ofSeconds(20);
+    private static final long RECOVERY_LIMIT_MS = 60_000;
+    private static final long PAUSE_MS = 200;
+    private static final int FLIP_ATTEMPTS_MAX = 5;
+
+    private Corruption() {}
+
+    /** In any file. Some bits do not matter, so the member may keep the file. */
+    static Injection whileDown(Arena arena, Node node) throws IOException, InterruptedException {
+        node.kill();
+        BitFlip flip = BitFlip.flip(
+                node.data(),
+                file -> !file.startsWith(SET_ASIDE) && !WITHOUT_CONTENT.contains(String.valueOf(file.getFileName())),
+                arena.random());
+        node.start();
+        return Evidence.injection(node.id() + " " + flip.position(), () -> evidence(node, recovers(arena, node)));
+    }
+
+    /** In a table file of the store, which the member must not keep. */
+    static Injection whileRunning(Arena arena, Node node) throws IOException {
+        BitFlip flip = flipInTable(arena, node);
+        return Evidence.injection(
+                node.id() + " " + flip.position(), () -> evidence(node, recovers(arena, node) && !flip.remains()));
+    }
+
+    private static BitFlip flipInTable(Arena arena, Node node) throws IOException {
+        for (int attempt = 1; ; attempt++) {
+            // A snapshot flushes the store, so that there are table files.
+            InstallNemesis.createSnapshot(arena.cluster(), node);
+            Path store = Path.of("db", new DataFiles(node).store());
+            try {
+                return BitFlip.flip(
+                        node.data(),
+                        file -> file.startsWith(store) && file.toString().endsWith(".sst"),
+                        arena.random());
+            } catch (IOException | UncheckedIOException e) {
+                // The running node may have just deleted a file.
+                if (attempt == FLIP_ATTEMPTS_MAX) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static boolean recovers(Arena arena, Node node) throws InterruptedException {
+        return Poller.await(
+                        RECOVERY_LIMIT_MS,
+                        PAUSE_MS,
+                        () -> !node.isRunning()
+                                || (WipeNemesis.servesAndVotes(arena, node) && passesScrub(arena, node)))
+                && node.isRunning();
+    }
+
+    private static boolean passesScrub(Arena arena, Node node) {
+        StartScrubRequest request =
+                StartScrubRequest.newBuilder().setWaitMs(SCRUB_LIMIT.toMillis()).build();
+        try {
+            Scrub scrub = arena.cluster()
+                    .operator()
+                    .call(
+                            ScrubServiceGrpc.getStartScrubMethod(),
+                            request,
+                            new CallSettings(SCRUB_LIMIT, node.id(), false))
+                    .getScrub();
+            return scrub.getState() == Scrub.State.PASSED;
+        } catch (RegistryException e) {
+            return false;
+        }
+    }
+
+    private static SequencedMap<String, Long> evidence(Node node, boolean hasRecovered) throws IOException {
+        SequencedMap<String, Long> evidence = Evidence.of("bits flipped", 1);
+        Path setAside = node.data().resolve(SET_ASIDE);
+        if (!hasRecovered) {
+            evidence.put(DiskTolerance.NOT_RECOVERED, 1L);
+        } else if (Files.exists(setAside)) {
+            evidence.put("replaced its data", 1L);
+            // A member counts these copies, and stays down after a few in one day.
+            Trees.delete(setAside);
+        }
+        return evidence;
+    }
+}

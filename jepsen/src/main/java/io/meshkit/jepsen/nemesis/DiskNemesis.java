@@ -1,0 +1,158 @@
+package io.meshkit.jepsen.nemesis;
+
+import com.google.gson.JsonObject;
+import io.meshkit.jepsen.checker.DiskTolerance;
+import io.meshkit.jepsen.cluster.Cluster;
+import io.meshkit.jepsen.cluster.Node;
+import io.meshkit.jepsen.disk.TearingDisk;
+import io.meshkit.jepsen.os.Capability;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The disk of one member hangs, is slow, or corrupts a file. The first fault hits the leader, the next a
+ * follower, and so on; the load lasts until both have had their turn. {@link DiskTolerance} checks the effect.
+ */
+final class DiskNemesis implements Nemesis {
+    private static final Duration READY_LIMIT = Duration.ofSeconds(60);
+
+    /** A delay lasts this much longer than the bound, so that a quorum that only waits for its end is caught. */
+    private static final long BEYOND_BOUND_MS = 2_000;
+
+    enum Kind {
+        /** No sync returns. Evidence: the syncs that waited. */
+        HANG("disk-hang", 10_000),
+        /** Each sync takes a second. Evidence: the syncs that waited. */
+        SLOW("disk-slow", 20_000),
+        /** A bit flips in a table file of the running member. Evidence: the bit, read back. */
+        CORRUPT("disk-corrupt", 10_000),
+        /** A bit flips in any file while the member is down. Evidence: the bit, read back. */
+        BIT_FLIP("bitflip", 10_000);
+
+        private final String id;
+
+        /** The time within which writes through the other members must resume. */
+        private final long boundMs;
+
+        Kind(String id, long boundMs) {
+            this.id = id;
+            this.boundMs = boundMs;
+        }
+
+        boolean delaysSyncs() {
+            return this == HANG || this == SLOW;
+        }
+    }
+
+    private final Kind kind;
+    private volatile boolean isActive;
+    private volatile boolean leaderIsNext = true;
+
+    /** Whether both roles have had their turn, or a member has failed for good. */
+    private volatile boolean isComplete;
+
+    DiskNemesis(Kind kind) {
+        this.kind = kind;
+    }
+
+    @Override
+    public String name() {
+        return kind.id;
+    }
+
+    @Override
+    public Set<Capability> needs() {
+        return kind.delaysSyncs() ? Set.of(Capability.LOOP, Capability.FUSE) : Set.of();
+    }
+
+    @Override
+    public boolean needsOwnRun() {
+        return true;
+    }
+
+    @Override
+    public void prepare(Arena arena) {
+        if (kind.delaysSyncs()) {
+            arena.disks().wantTearing();
+        }
+    }
+
+    @Override
+    public boolean isHealedLast() {
+        return true;
+    }
+
+    @Override
+    public boolean isUnfinished() {
+        return isActive || !isComplete;
+    }
+
+    @Override
+    public Injection inject(Arena arena) throws IOException, InterruptedException {
+        isActive = true;
+        // The quorum may tolerate only one failing member.
+        if (!arena.cluster().isReady(arena.cluster().awaitReady(READY_LIMIT))) {
+            isActive = false;
+            isComplete = true;
+            return Evidence.injection("no member", () -> Evidence.of("not injected: not every member was ready", 0));
+        }
+        boolean ofLeader = leaderIsNext;
+        Node victim = victim(arena, ofLeader);
+        JsonObject value = new JsonObject();
+        value.addProperty("node", victim.id());
+        value.addProperty(DiskTolerance.BOUND_MS, kind.boundMs);
+        Injection fault =
+                switch (kind) {
+                    case HANG -> delay(arena, victim, Long.MAX_VALUE);
+                    case SLOW -> delay(arena, victim, DiskTolerance.SLOW_WRITE_MS);
+                    case CORRUPT -> Corruption.whileRunning(arena, victim);
+                    case BIT_FLIP -> Corruption.whileDown(arena, victim);
+                };
+        return Evidence.injection((ofLeader ? "the leader " : "the follower ") + fault.target(), value, () -> {
+            SequencedMap<String, Long> evidence = fault.heal();
+            leaderIsNext = !ofLeader;
+            isComplete |= !ofLeader || evidence.containsKey(DiskTolerance.NOT_RECOVERED);
+            isActive = false;
+            return evidence;
+        });
+    }
+
+    private Node victim(Arena arena, boolean ofLeader) throws IOException, InterruptedException {
+        Cluster cluster = arena.cluster();
+        List<Node> eligible = cluster.nodes().stream()
+                .filter(node -> !kind.delaysSyncs() || arena.disks().tearing(node) != null)
+                .toList();
+        if (ofLeader && !eligible.isEmpty()) {
+            Handover.toAnyOf(cluster, eligible);
+        }
+        String leader = cluster.leader();
+        List<Node> candidates = eligible.stream()
+                .filter(node -> node.id().equals(leader) == ofLeader)
+                .toList();
+        if (candidates.isEmpty()) {
+            throw new IOException("there is no " + (ofLeader ? "leader" : "follower") + " for " + name());
+        }
+        return candidates.get(arena.random().nextInt(candidates.size()));
+    }
+
+    private Injection delay(Arena arena, Node victim, long syncMs) {
+        TearingDisk disk = Objects.requireNonNull(arena.disks().tearing(victim));
+        long before = disk.delayedSyncs();
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(kind.boundMs + BEYOND_BOUND_MS);
+        disk.delaySyncs(syncMs);
+        return Evidence.injection(victim.id(), () -> {
+            try {
+                TimeUnit.NANOSECONDS.sleep(endNanos - System.nanoTime());
+            } finally {
+                // A process that waits for its disk cannot even be killed.
+                disk.delaySyncs(0);
+            }
+            return Evidence.of("syncs that waited", disk.delayedSyncs() - before);
+        });
+    }
+}
