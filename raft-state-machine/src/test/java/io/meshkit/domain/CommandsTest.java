@@ -47,6 +47,7 @@ import io.meshkit.v1.Quorum;
 import io.meshkit.v1.Quotas;
 import io.meshkit.v1.RaiseFeatureLevelRequest;
 import io.meshkit.v1.Rebalance;
+import io.meshkit.v1.RecordAuthoritiesRequest;
 import io.meshkit.v1.RecordDenialsRequest;
 import io.meshkit.v1.RecordTokenUseRequest;
 import io.meshkit.v1.RecoverRequest;
@@ -97,6 +98,7 @@ class CommandsTest {
             BalanceShardsRequest.getDescriptor(),
             FinishDrainRequest.getDescriptor(),
             NoteReloadRequest.getDescriptor(),
+            RecordAuthoritiesRequest.getDescriptor(),
             ReplicateRequest.getDescriptor(),
             BackfillRequest.getDescriptor(),
             AdvanceFailoverRequest.getDescriptor(),
