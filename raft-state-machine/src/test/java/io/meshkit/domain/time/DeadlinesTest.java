@@ -22,6 +22,7 @@ import io.meshkit.domain.upkeep.LeftPeers;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.storage.Cursor;
+import io.meshkit.v1.CampaignResponse;
 import io.meshkit.v1.FailoverStep;
 import io.meshkit.v1.IssueTokenRequest;
 import io.meshkit.v1.MoveDeadlinesRequest;
@@ -31,6 +32,7 @@ import io.meshkit.v1.ReplicationScope;
 import io.meshkit.v1.RestoreFinish;
 import io.meshkit.v1.RestoreRequest;
 import io.meshkit.v1.RewindLogTimeRequest;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class DeadlinesTest {
@@ -145,6 +147,27 @@ class DeadlinesTest {
         takeSteps(recovered);
 
         assertThat(expiry(recovered, "valid")).isEqualTo(NOW_MS + DAY_MS);
+    }
+
+    @Test
+    void backupWithNumbersFromTheFuture_givesHigherTokensInEveryRecovery() {
+        recoverAhead(registry);
+        Backup backup = Backup.of(registry, "q-a");
+        registry.nowMs += HOUR_MS;
+        long last = fencingToken(registry);
+
+        for (long nowMs : List.of(NOW_MS, NOW_MS + 1_000)) {
+            Registry recovered = backup.load(nowMs);
+            Backup.recover(recovered, backup.recovery().setSkipLeaseWait(true));
+            long token = fencingToken(recovered);
+            assertThat(token).isGreaterThan(last);
+            last = token;
+        }
+    }
+
+    private static long fencingToken(Registry registry) {
+        Registry.Answer answer = registry.mutate(Registry.ROOT, Make.campaign("job", "a", false));
+        return ((CampaignResponse) answer.response()).getFencingToken();
     }
 
     @Test
