@@ -2,6 +2,8 @@ package io.meshkit.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.raft.FatalHandler;
+import io.meshkit.raft.NodeId;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigSources;
 import io.meshkit.server.lifecycle.ServerHook;
@@ -18,12 +20,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 public final class EmbeddedNode implements AutoCloseable {
     private final List<String> halts = new CopyOnWriteArrayList<>();
     private final NodeSupervisor node;
+    private volatile boolean isRemoved;
 
     /** Returns when the node listens. */
     public EmbeddedNode(Path config) throws Exception {
-        NodeClock clock = NodeClock.system();
+        this(config, List.of(), NodeClock.system());
+    }
+
+    /** @param settings as for {@code --set} */
+    public EmbeddedNode(Path config, List<String> settings, NodeClock clock) throws Exception {
         ServerHook hook = new ServerHook() {};
-        ConfigSources sources = new ConfigSources(config, null, Map.of(), List.of());
+        ConfigSources sources = new ConfigSources(config, null, Map.of(), settings);
         LiveConfig live = new LiveConfig(Loaded.from(sources, clock.instant()).config());
         node = NodeSupervisor.start(
                 live,
@@ -32,7 +39,22 @@ public final class EmbeddedNode implements AutoCloseable {
                 clock,
                 new StartSequence(System::nanoTime, hook),
                 hook,
-                (message, cause) -> halts.add(message + ": " + cause));
+                new FatalHandler() {
+                    @Override
+                    public void fatal(String message, Throwable cause) {
+                        halts.add(message + ": " + cause);
+                    }
+
+                    @Override
+                    public void removed(NodeId self) {
+                        isRemoved = true;
+                    }
+                });
+    }
+
+    /** Whether its process would have exited, because it was removed from the quorum. */
+    public boolean isRemoved() {
+        return isRemoved;
     }
 
     public boolean isReady() {

@@ -21,7 +21,7 @@ public final class Cli {
      * For nodes that run briefly: only the quick compiler, which compiles later and inlines less, and no compiling ahead
      * by the cache's profile. Compiling would otherwise take most of their CPU time. The smoke test uses the operators' flags.
      */
-    static final String NODE_OPTIONS =
+    public static final String NODE_OPTIONS =
             "-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-AOTReplayTraining"
                     + " -XX:-BytecodeVerificationRemote -XX:CompileThresholdScaling=3 -XX:C1MaxInlineLevel=2"
                     + " -XX:C1MaxInlineSize=12 -Xmn64m -XX:ReservedCodeCacheSize=240m";

@@ -1,0 +1,20 @@
+package io.omnirelay.cli.lifecycle;
+
+import io.meshkit.testing.Await;
+import java.time.Duration;
+import java.util.concurrent.Callable;
+
+/** Waits for what nodes do in the background. The limit is only reached by a fault, and keeps the other sequences going. */
+final class Waits {
+    private static final Duration LIMIT = Duration.ofSeconds(90);
+
+    private Waits() {}
+
+    static void until(String what, Callable<Boolean> condition) {
+        Await.every(20).atMost(LIMIT).alias(what).until(condition);
+    }
+
+    static void untilAsserted(Runnable assertion) {
+        Await.every(100).atMost(LIMIT).untilAsserted(assertion::run);
+    }
+}
