@@ -29,7 +29,8 @@ public final class BlockedThread {
      * @param progressNow a number that changes whenever the thread has completed some work
      */
     long sample(long progressNow) {
-        if (!isInNativeCode()) {
+        Thread measured = thread;
+        if (measured == null || measured.getState() != Thread.State.RUNNABLE || !isInNativeCode(measured)) {
             samples = 0;
             return 0;
         }
@@ -40,11 +41,7 @@ public final class BlockedThread {
         return samples++ * HandoverPolicy.TICK_MS;
     }
 
-    private boolean isInNativeCode() {
-        Thread measured = thread;
-        if (measured == null || measured.getState() != Thread.State.RUNNABLE) {
-            return false;
-        }
+    static boolean isInNativeCode(Thread measured) {
         ThreadInfo info = ManagementFactory.getThreadMXBean().getThreadInfo(measured.threadId());
         return info != null && info.isInNative();
     }

@@ -54,6 +54,7 @@ public final class DiskMonitor implements AutoCloseable {
     private final BlockedThread logWriter = new BlockedThread();
     private final BlockedThread applier = new BlockedThread();
     private final BlockedThread flusher = new BlockedThread();
+    private final BlockedCarriers readers = new BlockedCarriers();
     private final Queue<Map.Entry<NodeId, DiskReport>> received = new ConcurrentLinkedQueue<>();
     private final Queue<Thread> running = new ConcurrentLinkedQueue<>();
     private final AtomicLong handovers = new AtomicLong();
@@ -150,7 +151,8 @@ public final class DiskMonitor implements AutoCloseable {
         long syncMs = Math.max(probe.sample(), logWriter.sample(raft.flushedIndex()));
         // The store also computes in native code, so it counts for stalls but not for the latency.
         long storeMs = Math.max(applier.sample(appliedIndex.getAsLong()), flusher.sample(0) - FLUSH_ALLOWANCE_MS);
-        policy.tick(raft, Math.max(syncMs, storeMs), Math.max(syncMs, probe.lastMs()), lateMs)
+        long blockedMs = Math.max(Math.max(syncMs, storeMs), readers.sample());
+        policy.tick(raft, blockedMs, Math.max(syncMs, probe.lastMs()), lateMs)
                 .ifPresent(action ->
                         threads.newThread(() -> act(self, action, raft.term())).start());
         DiskReport before = status.own();

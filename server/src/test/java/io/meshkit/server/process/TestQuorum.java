@@ -175,6 +175,10 @@ public final class TestQuorum implements AutoCloseable {
         started(node, ServerProcess.start(member(node).config(), arguments));
     }
 
+    public void startProcess(Map<String, String> environment, String node) throws IOException {
+        started(node, ServerProcess.start(environment, member(node).config()));
+    }
+
     /** @param settings as key=value */
     public void startInJvm(String node, String... settings) {
         AdjustableClock clock = clocks.computeIfAbsent(node, unused -> new AdjustableClock());

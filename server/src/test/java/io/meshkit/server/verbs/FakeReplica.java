@@ -18,6 +18,7 @@ import io.meshkit.raft.Membership;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.Replica;
 import io.meshkit.raft.ReplicaStatus;
+import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.memory.MemoryStore;
 import io.meshkit.v1.Command;
@@ -55,6 +56,9 @@ public final class FakeReplica implements Replica {
 
     /** What it says of the others while it leads. */
     public volatile List<FollowerProgress> followers = List.of();
+
+    /** What it says about the disks. */
+    public volatile DiskStatus disks = DiskStatus.UNMEASURED;
 
     private final MemoryStore store = MemoryStore.create(RegistryStateMachine.TABLES);
     private final RegistryStateMachine machine = new RegistryStateMachine();
@@ -227,8 +231,18 @@ public final class FakeReplica implements Replica {
         if (!transferFailures.isEmpty()) {
             return CompletableFuture.failedFuture(transferFailures.removeFirst());
         }
+        if (disks.isStalled()) {
+            // It steps down, but cannot store the new term.
+            elect(Optional.empty());
+            return new CompletableFuture<>();
+        }
         elect(Optional.of(target));
         return CompletableFuture.completedFuture(target);
+    }
+
+    @Override
+    public DiskStatus disks() {
+        return disks;
     }
 
     /** From now on these are the members, all of them voters. */

@@ -1,10 +1,13 @@
 package io.meshkit.server.verbs;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.raft.NodeId;
+import io.meshkit.raft.health.DiskReport;
+import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.TransferLeadershipRequest;
@@ -20,6 +23,8 @@ import org.junit.jupiter.api.Test;
 
 /** This node leads and is about to stop. */
 class LeadershipTest {
+    private static final DiskReport STALLED = new DiskReport(DiskReport.State.STALLED, 5_000, true, "/data");
+
     private final FakeReplica replica = new FakeReplica();
     private final List<NodeId> voters = new ArrayList<>(List.of(FakeReplica.SELF, FakeReplica.OTHER));
     private final Map<NodeId, GetQuorumStatusResponse> statuses = new HashMap<>();
@@ -71,6 +76,33 @@ class LeadershipTest {
         leadership.handOver(Deadline.inMs(60_000));
 
         assertThat(replica.leader()).isEqualTo(Optional.of(FakeReplica.OTHER));
+    }
+
+    @Test
+    void transfer_fromAStalledLeader_succeedsWhenTheTargetLeads() {
+        replica.disks = new DiskStatus(STALLED, Map.of(), true, false);
+        statuses.put(
+                FakeReplica.OTHER,
+                GetQuorumStatusResponse.newBuilder().setLeader("node-2").setTerm(9).build());
+
+        TransferLeadershipResponse response =
+                leadership.transferFromHere(TransferLeadershipRequest.getDefaultInstance(), Deadline.inMs(20_000));
+
+        assertThat(response.getLeader()).isEqualTo("node-2");
+        assertThat(response.getTerm()).isEqualTo(9);
+    }
+
+    @Test
+    void memberWithAStalledDisk_isNeitherChosenNorAccepted() {
+        replica.disks = new DiskStatus(DiskReport.UNMEASURED, Map.of(FakeReplica.OTHER, STALLED), false, false);
+        TransferLeadershipRequest named =
+                TransferLeadershipRequest.newBuilder().setNode("node-2").build();
+
+        leadership.handOver(Deadline.inMs(60_000));
+
+        assertThatThrownBy(() -> leadership.transferFromHere(named, Deadline.inMs(60_000)))
+                .hasMessageContaining("the disk of node-2 (/data) is stalled");
+        assertThat(replica.isLeader()).isTrue();
     }
 
     @Test

@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.meshkit.api.RegistryException;
+import io.meshkit.raft.health.DiskReport;
+import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.server.verbs.FakeReplica;
 import io.meshkit.server.verbs.leader.Barrier;
 import io.meshkit.server.verbs.leader.FakeLeader;
 import io.meshkit.server.verbs.leader.LeaderEvents;
 import io.meshkit.server.verbs.leader.LeaderRetry;
 import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.CorruptionException;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ReadinessTest {
+    private static final DiskReport STALLED = new DiskReport(DiskReport.State.STALLED, 5_000, true, "/data");
+
     private final FakeReplica replica = new FakeReplica();
     private final FakeLeader leader = new FakeLeader();
     private final Barrier barrier =
@@ -29,6 +36,30 @@ class ReadinessTest {
                 .isInstanceOfSatisfying(
                         RegistryException.class,
                         refusal -> assertThat(refusal.code().retryable()).isTrue());
+    }
+
+    @Test
+    void stalledDisk_endsReadiness_andRefusesCallsOnlyIfOthersCanServe() {
+        assertThat(readiness.isReady()).isTrue();
+
+        replica.disks = new DiskStatus(STALLED, Map.of(), true, false);
+        assertThat(readiness.isReady()).isFalse();
+        assertThat(readiness.acceptsCalls()).isTrue();
+
+        replica.disks = new DiskStatus(STALLED, Map.of(), true, true);
+        assertThatThrownBy(readiness::requireAccepting)
+                .hasMessageContaining("the disk of node-1 (/data) is stalled")
+                .isInstanceOfSatisfying(
+                        RegistryException.class,
+                        refusal -> assertThat(refusal.code().retryable()).isTrue());
+    }
+
+    @Test
+    void corrupted_refusesCallsAndNamesTheFile() {
+        readiness.corrupted(new CorruptionException(Path.of("/data/7.sst"), "a checksum differs"));
+
+        assertThat(readiness.isReady()).isFalse();
+        assertThatThrownBy(readiness::requireAccepting).hasMessageContainingAll("node-1", "/data/7.sst");
     }
 
     @Test
