@@ -115,12 +115,16 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
         return log.propose(command, deadline.remainingMs(), lingerMs);
     }
 
-    /** Only clients' commands, and what a member records about itself and its callers; never what only the leader may decide. */
+    /**
+     * Only clients' commands, what a member records about itself and its callers, and a repair of the clock that it
+     * answers; never what only the leader may decide.
+     */
     private static boolean isForwardable(Command command) {
         return Commands.isOfClient(command)
                 || command.hasRecordDenials()
                 || command.hasRecordTokenUse()
                 || command.hasEndExperiment()
+                || command.hasRewindLogTime()
                 || command.hasNoteReload();
     }
 
