@@ -22,6 +22,7 @@ import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.audit.AuditWalk;
 import io.omnirelay.cli.output.Progress;
 import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.snapshot.BackupFile;
 import io.omnirelay.cli.snapshot.BackupWriter;
 import java.io.IOException;
@@ -184,11 +185,8 @@ final class RegistryBackup {
             return KnownAuthorities.of(session.call(
                     AuthorityServiceGrpc.getListAuthoritiesMethod(), ListAuthoritiesRequest.getDefaultInstance()));
         } catch (RegistryException e) {
-            if (e.code() != ErrorCode.FORBIDDEN) {
-                throw e;
-            }
-            err.println("warning: the backup does not list the CAs, because this credential may not call"
-                    + " ListAuthorities. A recovery from it may not notice that its keys are out of date.");
+            err.println("warning: the backup does not list the CAs, so a recovery from it may not notice that its keys"
+                    + " are out of date: " + Visible.line(e.detail().getMessage()));
             return List.of();
         }
     }
