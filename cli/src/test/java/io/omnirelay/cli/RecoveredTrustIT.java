@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Rotations, renewals and recoveries of a node that has only its own files, with a workload and a client with a token. */
+/** Rotations, renewals and recoveries of a node that has only its own files. */
 @Tag("nightly")
 @Timeout(600)
 class RecoveredTrustIT {

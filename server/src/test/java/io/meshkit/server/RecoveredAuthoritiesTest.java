@@ -40,7 +40,7 @@ class RecoveredAuthoritiesTest {
                 NoteReloadRequest note = NoteReloadRequest.newBuilder()
                         .setOptions(MutationOptions.newBuilder()
                                 .setRequestId(RequestIds.next("rotation"))
-                                .setReason("CA rotation: " + step + " CA " + QUORUM + " 3, SHA-256 " + SHA256 + ": why"))
+                                .setReason("CA rotation: " + step + " CA " + QUORUM + " 3, SHA-256 " + SHA256))
                         .build();
                 replica.apply(Commands.ofSystem(note, "admin"), System.currentTimeMillis());
             }

@@ -455,7 +455,8 @@ final class RecoverCommand implements Callable<Integer> {
                     .out()
                     .println(
                             "Start " + String.join(", ", elsewhere) + ": on this machine with " + quorum.up(layout)
-                                    + "; on another, after replacing the node's whole directory there, including data/, with the new one.");
+                                    + "; on another, after replacing tls/ca.pem, tls/raft-ca.pem and the node's whole"
+                                    + " directory there, including data/, with the new ones.");
             return 0;
         }
         quorum.data = layout.directory();

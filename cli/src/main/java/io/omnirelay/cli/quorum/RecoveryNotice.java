@@ -21,7 +21,9 @@ record RecoveryNotice(RecoverySource source, RecoveryReport report, RecoveredFil
     List<String> problems() {
         List<String> problems = new ArrayList<>(source.problems());
         problems.addAll(trust.problems());
-        if (accept() == RenewalCheck.Accept.ACCEPT_VERIFIED && !report.getHasRenewalKey() && report.getWorkloads() > 0) {
+        if (accept() == RenewalCheck.Accept.ACCEPT_VERIFIED
+                && !report.getHasRenewalKey()
+                && report.getWorkloads() > 0) {
             problems.add("The source cannot verify renewals, because it is from before feature level 4 or was saved"
                     + " without mesh.admin. Workloads that have renewed since must join again. If you are sure that the"
                     + " workload CA's key was not stolen, add --lost-renewals all.");

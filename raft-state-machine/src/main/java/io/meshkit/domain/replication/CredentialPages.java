@@ -121,6 +121,10 @@ public final class CredentialPages {
         }
         WorkloadCertificate.Builder shared =
                 certificate.toBuilder().setIssuedByQuorum(issuer(certificate.getIssuedByQuorum()));
+        if (certificate.hasOriginalExpiresAt()) {
+            // Only this quorum can verify the renewals that it has lost, and the other may be at a lower feature level.
+            shared.setExpiresAt(certificate.getOriginalExpiresAt()).clearOriginalExpiresAt();
+        }
         Revocation revocation = REVOCATION.of(view, certificate);
         if (revocation != null) {
             shared.setRevokedAt(revocation.getRevokedAt());

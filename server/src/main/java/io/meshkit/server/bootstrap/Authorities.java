@@ -33,8 +33,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps this member's CAs and issuing keys in step with the replicated state and with the other members, so that they
  * outlive every single member. A member trusts each successor of a CA that is recorded or that another member trusts,
- * drops the retired CAs, and fetches the key of the newest issuing CA. Generations only grow, so a member with old files
- * catches up and cannot bring a retired CA back. Thread: any number; blocks.
+ * drops the retired CAs, and fetches the key of the newest issuing CA. Generations only grow, so a member with old
+ * files catches up and cannot bring a retired CA back. Thread: any number; blocks.
  */
 public final class Authorities {
     private static final Logger LOG = LoggerFactory.getLogger(Authorities.class);

@@ -19,7 +19,7 @@ import io.omnirelay.pki.Fingerprints;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads the CAs that the replicated state has recorded, and records the steps of rotations there. Thread: any number. */
+/** Reads the CAs in the replicated state, and records the steps of rotations there. Thread: any number. */
 record AuthorityRecorder(Replica replica) {
     private static final String PRINCIPAL = "meshkit:authorities";
     private static final long PROPOSE_MS = 2_000;

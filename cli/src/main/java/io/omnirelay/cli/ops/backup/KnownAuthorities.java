@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Collects what files and members say about the CAs that omnirelay created for one quorum. A CA may be listed in several
- * states; a recovery takes the latest. Not thread-safe.
+ * Collects what files and members say about the CAs that omnirelay created for one quorum. A CA may be listed in
+ * several states; a recovery takes the latest. Not thread-safe.
  */
 public final class KnownAuthorities {
     private final String quorumId;

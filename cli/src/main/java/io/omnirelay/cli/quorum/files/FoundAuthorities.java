@@ -46,7 +46,7 @@ record FoundAuthorities(Layout layout, List<Path> nodes, String quorumId) {
         return known.list();
     }
 
-    /** Earlier releases kept no list of the trusted workload CAs here, so it follows from how far a rotation has come. */
+    /** Earlier releases kept no list of the trusted workload CAs here, so it is inferred from the other files. */
     private void addWorkloadRotation(KnownAuthorities known) throws IOException {
         Path rotation = rotation(QuorumAuthority.WORKLOADS);
         List<X509Certificate> next = CaFiles.read(rotation.resolve("next.pem"));

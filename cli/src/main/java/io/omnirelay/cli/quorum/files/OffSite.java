@@ -8,7 +8,8 @@ public final class OffSite {
     private OffSite() {}
 
     public static String created(Layout layout) {
-        return "Keep a copy of " + layout.directory() + " off site, without the nodes' data/: a recovery needs its keys.";
+        return "Keep a copy of " + layout.directory()
+                + " off site, without the nodes' data/: a recovery needs its keys.";
     }
 
     public static String changed(Layout layout) {

@@ -101,7 +101,8 @@ final class RecoveredTrust {
 
     /** Directories that 0.2.0 or an earlier release created have these keys only among the nodes' files. */
     private void continueWithout(QuorumAuthority kind) {
-        String missing = "Neither " + found.layout().tls() + " nor a node's directory has " + CaFiles.name(kind) + ".key. ";
+        String missing = "Neither " + found.layout().tls() + " nor a node's directory has " + CaFiles.name(kind)
+                + ".key. ";
         if (kind == MEMBERS) {
             problems.add(missing + "Members cannot join or renew until you run: omnirelay quorum ca rotate member."
                     + (newest(CLIENTS) > 1 ? " All clients need the new tls/ca.pem." : ""));
