@@ -36,6 +36,11 @@ final class DiskLatency {
         return low.percentile(25);
     }
 
+    /** The latency within the last second. */
+    long currentMs() {
+        return syncs.percentile(100);
+    }
+
     /** The latency that the disk has reached in a quarter of the last 5 s. */
     long highMs() {
         return high.percentile(75);

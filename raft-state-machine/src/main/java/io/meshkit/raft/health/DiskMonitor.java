@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor.DiscardPolicy;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -76,7 +77,7 @@ public final class DiskMonitor implements AutoCloseable {
         this.threads =
                 Thread.ofPlatform().name("disk-monitor-" + id + "-", 0).daemon().factory();
         this.exchanges = new ThreadPoolExecutor(
-                0, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), threads, new ThreadPoolExecutor.DiscardPolicy());
+                0, 1, 10, TimeUnit.SECONDS, new ArrayBlockingQueue<>(1), threads, new DiscardPolicy());
     }
 
     public void start(Self self) {

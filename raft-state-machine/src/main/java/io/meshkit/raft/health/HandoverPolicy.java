@@ -102,7 +102,9 @@ final class HandoverPolicy {
         long delayMs = isStalled() ? blockedMs : latency.lowMs();
         // A stalled member may be unable to receive reports, so heartbeats have to do.
         Predicate<NodeId> faster = member -> isFaster(member, delayMs, isStalled() && answers(raft, member));
-        boolean othersAreFaster = delayMs >= SLOW_MS && isMajority(raft, faster);
+        // After a pause, this member may still remember slow syncs that the others have forgotten.
+        boolean lasts = isStalled() || Math.min(delayMs, latency.currentMs()) >= SLOW_MS;
+        boolean othersAreFaster = lasts && isMajority(raft, faster);
         // The loss of one faster member does not make this one a better leader than the rest.
         slowerThanOthers = othersAreFaster
                 || (slowerThanOthers
@@ -176,7 +178,9 @@ final class HandoverPolicy {
 
     private boolean isFaster(NodeId member, long delayMs, boolean ifUnknown) {
         DiskReport report = reportOf(member);
-        return report == null ? ifUnknown : report.state() != State.STALLED && report.delayMs() <= delayMs / MUCH_FASTER;
+        return report == null
+                ? ifUnknown
+                : report.state() != State.STALLED && report.delayMs() <= delayMs / MUCH_FASTER;
     }
 
     private boolean canLead(RaftView raft, NodeId member) {

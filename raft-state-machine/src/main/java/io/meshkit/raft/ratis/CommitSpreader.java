@@ -77,7 +77,7 @@ final class CommitSpreader {
         return Optional.empty();
     }
 
-    /** Stops the appenders of this term. The followers then elect a leader, and Ratis steps down for lack of answers. */
+    /** Stops the appenders of this term. The followers elect a leader, and Ratis steps down for lack of answers. */
     void stopAppenders(long term) {
         for (LeanAppender appender : appenders) {
             if (appender.term() == term) {

@@ -141,8 +141,9 @@ record ReplicaCore(
         LogEvidence evidence = new LogEvidence(standing, progress, spreader);
         LogThread logThread = new LogThread(config.self());
         opened.push(logThread);
-        RaftTransport transport = new RaftTransport(
-                config, port, guard, spreader, evidence, new LogReadFailures(config, parts.fatal()), logThread, executor);
+        LogReadFailures readFailures = new LogReadFailures(config, parts.fatal());
+        RaftTransport transport =
+                new RaftTransport(config, port, guard, spreader, evidence, readFailures, logThread, executor);
         RaftServer server = RaftServer.newBuilder()
                 .setServerId(RatisSettings.peerId(config.self()))
                 .setGroup(RatisSettings.group(config.withJoining(config.joining() || data.isReturning())))

@@ -120,6 +120,23 @@ class HandoverPolicyTest {
     }
 
     @Test
+    void leaderThatIsPausedWhileAllDisksRecover_stays() {
+        three.nodes().forEach(node -> node.syncMs = () -> 1_500);
+        three.run(MINUTE_MS);
+        three.nodes().forEach(node -> node.syncMs = () -> 2);
+        three.run(2_000);
+
+        for (int i = 0; i < 20; i++) {
+            three.node(0).down = true;
+            three.run(900);
+            three.node(0).down = false;
+            three.run(200);
+        }
+
+        assertThat(three.leaders).containsExactly(0);
+    }
+
+    @Test
     void leaderThatWaitsForTheCpu_isNotSlow() {
         three.node(0).syncMs = () -> 600;
         three.node(0).lateMs = 150;

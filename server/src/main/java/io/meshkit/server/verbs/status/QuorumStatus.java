@@ -87,7 +87,7 @@ public final class QuorumStatus {
     }
 
     /**
-     * The check behind the service manager's watchdog. Unlike {@link #isAlive}, it also fails while the disk is stalled.
+     * The check behind the service manager's watchdog. Unlike {@link #isAlive}, it fails while the disk is stalled.
      *
      * @throws IllegalStateException with the reason, for people
      */
