@@ -22,9 +22,9 @@ import org.slf4j.LoggerFactory;
  * Keeps the data of a recovered quorum apart from those of the quorum before it. Not public API.
  *
  * <p>Both quorums have the same cluster id, member names and file names, so unpacking one data directory over the other
- * leaves a mixture. A recovery therefore lists the files that it has written ({@link RecoveryManifest}). The first start
- * verifies them, sets all other data aside, and renames the list to {@code recovered-at-INDEX}. No other recovery uses
- * that name, so the file stays when something is copied over the directory later, and reveals it.
+ * leaves a mixture. A recovery therefore lists the files that it has written ({@link RecoveryManifest}). The first
+ * start verifies them, sets all other data aside, and renames the list to {@code recovered-at-INDEX}. No other recovery
+ * uses that name, so the file stays when something is copied over the directory later, and reveals it.
  */
 public final class RecoveredDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveredDirectory.class);
@@ -37,8 +37,8 @@ public final class RecoveredDirectory {
             "identity|starts|known-starts|raft|db|applying|corrupted|skip-entry-\\d+|" + MARKER.pattern());
 
     private static final String HINT = "move the directory away. If the recovered quorum is serving, start this node"
-            + " with an empty one, and it copies the data from the other members. Otherwise unpack this node's recovered"
-            + " files again";
+            + " with an empty one, and it copies the data from the other members. Otherwise unpack this node's"
+            + " recovered files again";
 
     private RecoveredDirectory() {}
 
@@ -57,8 +57,8 @@ public final class RecoveredDirectory {
     }
 
     /**
-     * Called before anything else reads the directory. At the first start after a recovery, moves what the former member
-     * has left to {@code before-recovery-INDEX}. After a crash, the next start continues.
+     * Called before anything else reads the directory. At the first start after a recovery, moves what the former
+     * member has left to {@code before-recovery-INDEX}. After a crash, the next start continues.
      *
      * @throws StartupException if the directory is a mixture that cannot be separated; then nothing has changed
      */

@@ -88,9 +88,8 @@ class IncarnationAnnouncerTest {
         slowReply.completeExceptionally(RegistryException.of(ErrorCode.NO_LEADER, "connection refused", "retry"));
         assertThat(announcer.refusal()).isEmpty();
 
-        replies.put(
-                SLOW,
-                CompletableFuture.failedFuture(RegistryException.of(ErrorCode.FORBIDDEN, "a former member", "stop it")));
+        RegistryException refused = RegistryException.of(ErrorCode.FORBIDDEN, "a former member", "stop it");
+        replies.put(SLOW, CompletableFuture.failedFuture(refused));
         announcer.sweep(TimeUnit.SECONDS.toNanos(5));
         assertThat(announcer.refusal()).contains("a former member; stop it");
 

@@ -94,7 +94,7 @@ final class NodeGate implements ServerInterceptor {
                 "add it: omnirelay quorum members add");
     }
 
-    /** The caller reports a FORBIDDEN greeting in its log and status. Other errors may reach a client, which retries. */
+    /** The caller reports a FORBIDDEN greeting in its log and status. Other errors may reach clients, who retry. */
     private static RegistryException formerMember(String method) {
         return RegistryException.of(
                 method.equals(GREET) ? ErrorCode.FORBIDDEN : ErrorCode.NO_LEADER,
