@@ -2,6 +2,7 @@ package io.meshkit.jepsen.checker;
 
 import com.google.gson.JsonObject;
 import io.meshkit.jepsen.history.Event;
+import io.meshkit.jepsen.history.EventType;
 import io.meshkit.jepsen.history.History;
 import java.util.List;
 import java.util.Set;
@@ -51,14 +52,27 @@ public final class DiskTolerance implements Checker {
             if (startsFault(event)) {
                 start = event;
             } else if (start != null && event.f().equals(start.f().replace("start-", "stop-"))) {
-                judge(findings, start, event, attempts);
+                judge(findings, start, event, attempts, loadEndNanos(history, event));
                 start = null;
             }
         }
         return findings.judge(FAULTS);
     }
 
-    private static void judge(Findings findings, Event start, Event stop, List<Attempt> attempts) {
+    /** When the fault stopped or, if no client was waiting then, when the last one got its answer. */
+    private static long loadEndNanos(History history, Event stop) {
+        long waiting = 0;
+        long lastNanos = 0;
+        for (Event event : history.events()) {
+            if (event.isOfClient() && event.index() < stop.index()) {
+                waiting += event.type() == EventType.INVOKE ? 1 : -1;
+                lastNanos = event.timeNanos();
+            }
+        }
+        return waiting > 0 ? stop.timeNanos() : lastNanos;
+    }
+
+    private static void judge(Findings findings, Event start, Event stop, List<Attempt> attempts, long endNanos) {
         JsonObject fault = Members.object(start.value());
         String node = Members.text(fault, "node");
         long boundMs = Members.number(fault, BOUND_MS);
@@ -78,7 +92,7 @@ public final class DiskTolerance implements Checker {
                 lastNanos = attempt.invoke().timeNanos();
             }
         }
-        long longestMs = TimeUnit.NANOSECONDS.toMillis(Math.max(longestNanos, stop.timeNanos() - lastNanos));
+        long longestMs = TimeUnit.NANOSECONDS.toMillis(Math.max(longestNanos, endNanos - lastNanos));
         findings.count(FAULTS, 1).count(LONGEST, Math.max(0, longestMs - findings.counted(LONGEST)));
         if (longestMs > boundMs) {
             findings.violation(
