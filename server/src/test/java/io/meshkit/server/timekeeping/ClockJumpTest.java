@@ -147,6 +147,17 @@ class ClockJumpTest {
     }
 
     @Test
+    void follower_movesLogTimeBack() throws Exception {
+        start(3);
+        quorum.makeLeader("node-2");
+        for (Duration jump : List.of(JUMP, JUMP.negated())) {
+            quorum.nodes().forEach(node -> quorum.clock(node).jump(jump));
+            repair(ADMIN_TOKEN, RepairClockRequest.newBuilder());
+            assertThat(write(ADMIN_TOKEN).compareTo(Duration.ofDays(1)) > 0).isEqualTo(jump.isPositive());
+        }
+    }
+
+    @Test
     void singleNode_followsOnlyALastingJump_andItsLogTimeCanBeRepaired() throws Exception {
         start(1);
         int entries = history().size();
