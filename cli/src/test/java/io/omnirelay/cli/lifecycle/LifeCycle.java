@@ -55,7 +55,7 @@ final class LifeCycle {
         this.ledger = new Ledger(clients::admin, random);
         this.backups = new Backups(directory, operator, clients, clocks, ledger, random);
         this.rotations = new Rotations(directory, operator, hosts, clients);
-        this.recoveries = new Recoveries(directory, operator, hosts, clients, clocks, ledger);
+        this.recoveries = new Recoveries(directory, operator, hosts, clients, rotations, clocks, ledger);
     }
 
     /**
@@ -279,7 +279,10 @@ final class LifeCycle {
     }
 
     /** What is too costly to check after every step. */
-    void checkAtEnd() {
+    void checkAtEnd() throws Exception {
+        correctClocks();
+        clients.renewWorkload();
+        clients.check();
         rotations.checkStatus();
         List<String> members = hosts.members().stream().map(Host::name).toList();
         assertThat(clients.refreshForgotten()).containsExactlyInAnyOrderElementsOf(members);

@@ -12,13 +12,20 @@ import java.util.List;
 import java.util.Map;
 
 /** Loses the quorum, and recovers it on the administrator's machine as docs/recovery.md says. */
-record Recoveries(Path directory, Operator operator, Hosts hosts, Clients clients, Clocks clocks, Ledger ledger) {
+record Recoveries(
+        Path directory,
+        Operator operator,
+        Hosts hosts,
+        Clients clients,
+        Rotations rotations,
+        Clocks clocks,
+        Ledger ledger) {
     private static final Duration LEASE_WAIT = Duration.ofSeconds(11);
 
     /** @param keepsFiles whether the survivor's directory is not emptied before it gets its new files */
     void fromSurvivor(Host survivor, boolean keepsFiles) throws Exception {
         recoverFrom(survivor);
-        hosts.install(keepsFiles ? List.of(survivor) : List.of());
+        install(keepsFiles ? List.of(survivor) : List.of());
         hosts.start();
         resume(ledger.state(), clients.mark());
     }
@@ -27,7 +34,7 @@ record Recoveries(Path directory, Operator operator, Hosts hosts, Clients client
     void withFormerMember() throws Exception {
         Host former = hosts.members().getLast();
         recoverFrom(former);
-        hosts.install(List.of());
+        install(List.of());
         List<Host> others = hosts.members().stream()
                 .filter(host -> !host.name().equals(former.name()))
                 .toList();
@@ -59,7 +66,7 @@ record Recoveries(Path directory, Operator operator, Hosts hosts, Clients client
         lose();
         ledger.numbers().forgetThoseAboveTheClock();
         recover(backups.folder(), "");
-        hosts.install(List.of());
+        install(List.of());
         hosts.start();
         resume(saved.state(), saved.credentials());
     }
@@ -74,7 +81,7 @@ record Recoveries(Path directory, Operator operator, Hosts hosts, Clients client
             }
         }
         recover(backups.folder(), " " + hosts.newAddresses(hosts.members().size() == 3 ? 3 : 1));
-        hosts.install(List.of());
+        install(List.of());
         hosts.start();
         clients.restart();
         resume(saved.state(), saved.credentials());
@@ -103,6 +110,12 @@ record Recoveries(Path directory, Operator operator, Hosts hosts, Clients client
     private void recover(Path source, String options) {
         operator.ok("quorum recover --data " + operator.directory() + " --from " + source + " --no-start --yes"
                 + (clocks.canMoveSystemClock() ? "" : " --skip-lease-wait") + options);
+    }
+
+    /** A running node corrects its files, but would trust a retired CA until it has done so. */
+    private void install(List<Host> kept) throws Exception {
+        hosts.install(kept);
+        rotations.checkFiles();
     }
 
     private void resume(Map<String, Integer> expected, int credentials) throws Exception {

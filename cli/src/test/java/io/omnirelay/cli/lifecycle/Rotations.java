@@ -138,13 +138,20 @@ final class Rotations {
         return member.reachesAsMember(node, operator.directory().resolve("tls/raft-ca.pem"));
     }
 
-    void check() throws IOException, GeneralSecurityException {
+    /** No member's files name a retired CA. */
+    void checkFiles() throws IOException, GeneralSecurityException {
         for (Rotation rotation : finished) {
             for (Host host : hosts.members()) {
                 assertThat(host.trusted().contains(rotation.former()))
                         .as("%s trusts the retired %s", host.name(), rotation.former().getSubjectX500Principal())
                         .isFalse();
             }
+        }
+    }
+
+    void check() throws IOException, GeneralSecurityException {
+        checkFiles();
+        for (Rotation rotation : finished) {
             for (Endpoint node : isOfMembers(rotation.ca()) ? operator.members() : List.<Endpoint>of()) {
                 assertThat(reaches(rotation.holder(), node))
                         .as("%s accepts %s after the rotation", node.node(), rotation.holder().name())
