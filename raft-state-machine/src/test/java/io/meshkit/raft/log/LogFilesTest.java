@@ -154,6 +154,17 @@ class LogFilesTest {
     }
 
     @Test
+    void damagedOlderFile_isRemovedOnlyIfTheStoreCoversIt() throws Exception {
+        TestLog.copy(manyFiles, image);
+        clear(file("log_3-3"), 1000, 1001);
+        requireRefused(new LogPosition(1, 2), "log_3-3", "damaged at byte 8");
+        repair(new LogPosition(1, 5));
+        assertThat(file("log_3-3")).doesNotExist();
+        assertThat(file("log_4-4")).exists();
+        requireContinues(5, indexes(4, 9), 1);
+    }
+
+    @Test
     void lostNameOfAClosedFile_isGivenAgain() throws Exception {
         TestLog.copy(manyFiles, image);
         Files.move(file("log_8-8"), file("log_inprogress_8"));

@@ -85,6 +85,27 @@ class RepairIT {
 
     @Test
     @Tag("nightly")
+    void damagedLogOfTheLeader_doesNotKeepAFollowerFromCatchingUp() throws Exception {
+        try (DamagedQuorum damaged = new DamagedQuorum(directory)) {
+            TestQuorum quorum = damaged.quorum;
+            quorum.makeLeader("node-1");
+            quorum.stop("node-3");
+            damaged.write(400);
+            for (Path file : damaged.files("node-1")) {
+                if (file.getFileName().toString().matches("log_\\d+-\\d+")) {
+                    DamagedQuorum.flip(file, 100, 1);
+                }
+            }
+            quorum.startInJvm("node-3");
+
+            quorum.awaitReady("node-3");
+            damaged.awaitHealthy();
+            damaged.assertNothingLost();
+        }
+    }
+
+    @Test
+    @Tag("nightly")
     void memberWhoseDiskKeepsFailing_staysDownUntilItsDirectoryIsEmptied() throws Exception {
         try (DamagedQuorum damaged = new DamagedQuorum(directory)) {
             damaged.write(50);

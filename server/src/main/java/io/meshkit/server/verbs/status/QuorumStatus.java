@@ -15,6 +15,7 @@ import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskProblems;
 import io.meshkit.server.disk.DiskReports;
 import io.meshkit.server.verbs.waiting.Deadline;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.StoreView;
 import io.meshkit.v1.CertificateInUse;
@@ -107,16 +108,44 @@ public final class QuorumStatus {
      */
     public GetQuorumStatusResponse get(Deadline asker) {
         boolean ready = readiness.isReady(asker);
-        ReplicaStatus status = replica.status();
         long uptimeNanos = System.nanoTime() - startedNanos;
         GetQuorumStatusResponse.Builder response = GetQuorumStatusResponse.newBuilder();
         chaos.get().ifPresent(response::setChaos);
+        try {
+            addState(response);
+        } catch (CorruptionException e) {
+            // The disk problems say why the rest is missing.
+            ready = false;
+            response.setRole(replica.isLeader() ? "leader" : "follower").setTerm(replica.currentTerm());
+        }
+        return response.setClusterId(clusterId)
+                .setNode(replica.self().value())
+                .setLeader(replica.leader().map(NodeId::value).orElse(""))
+                .addAllMembers(members.get())
+                .setReady(ready)
+                .setVersion(version)
+                .setUptime(Duration.newBuilder()
+                        .setSeconds(uptimeNanos / 1_000_000_000)
+                        .setNanos((int) (uptimeNanos % 1_000_000_000)))
+                .setTime(Timestamps.fromMillis(clock.systemMillis()))
+                .setDiskFreeBytes(disk.freeBytes())
+                .setDiskLow(disk.isLow())
+                .addAllDiskProblems(diskProblems.current())
+                .addAllMembersWithoutData(
+                        replica.membersWithoutData().stream().map(NodeId::value).toList())
+                .setTrouble(trouble.get().orElse(""))
+                .setFeatureLevelMax(FeatureLevel.NEWEST)
+                .addAllCertificates(certificates.get())
+                .addAllLeaders(leaders.all())
+                .build();
+    }
+
+    /** Adds the fields that come from the store. */
+    private void addState(GetQuorumStatusResponse.Builder response) {
+        ReplicaStatus status = replica.status();
         try (StoreSnapshot snapshot = replica.snapshot()) {
-            return response.setClusterId(clusterId)
-                    .setNode(replica.self().value())
-                    .setRole(status.role())
+            response.setRole(status.role())
                     .setTerm(status.term())
-                    .setLeader(replica.leader().map(NodeId::value).orElse(""))
                     .setLogEndIndex(status.logEndIndex())
                     .setCommittedIndex(status.committedIndex())
                     .setAppliedIndex(status.appliedIndex())
@@ -124,29 +153,11 @@ public final class QuorumStatus {
                     .setRevision(StateMeta.revision(snapshot))
                     .setLowWatermarkRevision(StateMeta.lowWatermark(snapshot))
                     .setStateHash(HexFormat.of().formatHex(StateMeta.chainHash(snapshot)))
-                    .addAllMembers(members.get())
-                    .setReady(ready)
-                    .setVersion(version)
-                    .setUptime(Duration.newBuilder()
-                            .setSeconds(uptimeNanos / 1_000_000_000)
-                            .setNanos((int) (uptimeNanos % 1_000_000_000)))
-                    .setTime(Timestamps.fromMillis(clock.systemMillis()))
                     .addAllClockWarnings(clockWarnings(snapshot))
-                    .setDiskFreeBytes(disk.freeBytes())
-                    .setDiskLow(disk.isLow())
-                    .addAllDiskProblems(diskProblems.current())
-                    .addAllMembersWithoutData(replica.membersWithoutData().stream()
-                            .map(NodeId::value)
-                            .toList())
-                    .setTrouble(trouble.get().orElse(""))
-                    .addAllWarnings(restoreWarning(snapshot).or(() -> administrators.warning(snapshot)).stream()
-                            .toList())
                     .setRestoreInProgress(StateMeta.incomplete(snapshot).isPresent())
                     .setFeatureLevel(StateMeta.featureLevel(snapshot))
-                    .setFeatureLevelMax(FeatureLevel.NEWEST)
-                    .addAllCertificates(certificates.get())
-                    .addAllLeaders(leaders.all())
-                    .build();
+                    .addAllWarnings(restoreWarning(snapshot).or(() -> administrators.warning(snapshot)).stream()
+                            .toList());
         }
     }
 

@@ -44,7 +44,7 @@ public final class Readiness {
 
     /** Like {@link #drain}, with the damage as the reason that callers get. */
     public void corrupted(CorruptionException damage) {
-        corruption = "the data of " + replica.self() + " is corrupted: " + damage.getMessage();
+        corruption = replica.self() + " has stopped serving: " + damage.getMessage();
         drain();
     }
 
