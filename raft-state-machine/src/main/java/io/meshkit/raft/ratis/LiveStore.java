@@ -94,8 +94,8 @@ final class LiveStore implements AutoCloseable {
     }
 
     /**
-     * As {@link OrderedStore#verify}. If the store is replaced meanwhile, it continues with the new one, so that the old
-     * one does not take up disk space for as long as a slow verification lasts.
+     * As {@link OrderedStore#verify}. If the store is replaced meanwhile, it continues with the new one, so that the
+     * old one does not take up disk space for as long as a slow verification lasts.
      */
     void verify(LongConsumer bytesRead) {
         while (true) {

@@ -108,7 +108,8 @@ class DamagedCopyTest {
 
         Path file = damage(new StoreDirectories(survivor.resolve("db")).live());
 
-        assertThatThrownBy(() -> OfflineReplica.copyOf(survivor, cluster, new TestState(), RocksDbStore::open, scratch()))
+        assertThatThrownBy(
+                        () -> OfflineReplica.copyOf(survivor, cluster, new TestState(), RocksDbStore::open, scratch()))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(file + " is corrupted");
     }

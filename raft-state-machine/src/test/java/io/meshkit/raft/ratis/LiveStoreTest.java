@@ -9,10 +9,14 @@ import io.meshkit.storage.StorageException;
 import io.meshkit.storage.StoreSnapshot;
 import io.meshkit.storage.WriteBatch;
 import io.meshkit.storage.memory.MemoryStore;
+import io.meshkit.storage.rocksdb.RocksDbStore;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class LiveStoreTest {
     private static final byte[] KEY = "k".getBytes(StandardCharsets.UTF_8);
@@ -53,6 +57,24 @@ class LiveStoreTest {
             assertThat(store.get(TestState.ROWS, KEY)).isNotNull();
         });
         assertThat(closedFirst).hasValue(1);
+    }
+
+    @Test
+    void replacedWhileVerified_isClosedAndTheNewOneIsVerified(@TempDir Path directory) {
+        RocksDbStore next = RocksDbStore.open(directory.resolve("next"), List.of(TestState.ROWS));
+        live.replace(
+                RocksDbStore.open(directory.resolve("old"), List.of(TestState.ROWS)), closedSecond::incrementAndGet);
+        List<Integer> closedAtEachPiece = new ArrayList<>();
+
+        live.verify(bytes -> {
+            if (closedAtEachPiece.isEmpty()) {
+                live.replace(next, () -> {});
+            }
+            closedAtEachPiece.add(closedSecond.get());
+        });
+        live.close();
+
+        assertThat(closedAtEachPiece).containsExactly(0, 1);
     }
 
     @Test

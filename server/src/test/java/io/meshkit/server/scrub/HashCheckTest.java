@@ -45,7 +45,8 @@ class HashCheckTest {
             this.id = new NodeId("node-" + number);
             this.description = description;
             this.hashes = new ContentHashes(store::snapshot, description.contains("newer") ? "2" : "1", 20);
-            store.write(new WriteBatch().put(Tables.RECORDS, new byte[] {1}, new byte[] {(byte) description.charAt(0)}));
+            store.write(
+                    new WriteBatch().put(Tables.RECORDS, new byte[] {1}, new byte[] {(byte) description.charAt(0)}));
             apply(1);
         }
 
