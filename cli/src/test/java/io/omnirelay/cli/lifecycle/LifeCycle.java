@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * repeats.
  */
 final class LifeCycle {
-    /** A member's certificate that lasts 90 days is due for renewal after one such step, and expires during the second. */
+    /** A certificate that lasts 90 days is due for renewal after one such step, and expires during the second. */
     private static final Duration TIME_STEP = Duration.ofDays(70);
 
     private static final Duration WRONG_BY = Duration.ofDays(40);

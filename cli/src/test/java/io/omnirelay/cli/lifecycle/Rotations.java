@@ -152,7 +152,10 @@ final class Rotations {
     void check() throws IOException, GeneralSecurityException {
         checkFiles();
         for (Rotation rotation : finished) {
-            for (Endpoint node : isOfMembers(rotation.ca()) ? operator.members() : List.<Endpoint>of()) {
+            if (!isOfMembers(rotation.ca())) {
+                continue;
+            }
+            for (Endpoint node : operator.members()) {
                 assertThat(reaches(rotation.holder(), node))
                         .as("%s accepts %s after the rotation", node.node(), rotation.holder().name())
                         .isFalse();

@@ -4,7 +4,7 @@ import io.meshkit.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 
-/** Waits for what nodes do in the background. The limit is only reached by a fault, and keeps the other sequences going. */
+/** Waits for what nodes do in the background. The limit is short, so that a fault delays other sequences little. */
 final class Waits {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
