@@ -150,10 +150,10 @@ class ClockJumpTest {
     void follower_movesLogTimeBack() throws Exception {
         start(3);
         quorum.makeLeader("node-2");
-        for (Duration jump : List.of(JUMP, JUMP.negated())) {
+        for (Duration jump : List.of(Duration.ofHours(2), Duration.ofHours(-2))) {
             quorum.nodes().forEach(node -> quorum.clock(node).jump(jump));
             repair(ADMIN_TOKEN, RepairClockRequest.newBuilder());
-            assertThat(write(ADMIN_TOKEN).compareTo(Duration.ofDays(1)) > 0).isEqualTo(jump.isPositive());
+            assertThat(write(ADMIN_TOKEN).compareTo(Duration.ofHours(1)) > 0).isEqualTo(jump.isPositive());
         }
     }
 
