@@ -20,7 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Three years in the life of a quorum of three. Every member is replaced twice by one at another address, every CA is
- * rotated, and the administrator's certificate is renewed, while clients that are never told of new members keep writing.
+ * rotated, and the administrator's certificate is renewed, while clients that are never told of new members keep
+ * writing.
  */
 @Order(1)
 @Tag("nightly")

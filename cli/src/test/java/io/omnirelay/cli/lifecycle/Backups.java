@@ -18,7 +18,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A folder of backups. Every restore from it must give a state that the registry had at the revision which it names. */
+/**
+ * A folder of backups. Every restore from it must give a state that the registry had at the revision which it names.
+ */
 final class Backups {
     private static final Pattern RESTORED = Pattern.compile("as of revision (\\d+)");
 

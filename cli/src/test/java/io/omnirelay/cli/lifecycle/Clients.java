@@ -114,7 +114,10 @@ final class Clients implements AutoCloseable {
     }
 
     private WhoAmIResponse teamSeen() {
-        return applications.get(1).client().call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
+        return applications
+                .get(1)
+                .client()
+                .call(QuorumServiceGrpc.getWhoAmIMethod(), WhoAmIRequest.getDefaultInstance());
     }
 
     // ---- checks ---------------------------------------------------------------------------------------------

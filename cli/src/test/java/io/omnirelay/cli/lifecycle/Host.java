@@ -80,7 +80,9 @@ final class Host {
     List<X509Certificate> trusted() throws IOException, GeneralSecurityException {
         List<X509Certificate> all = new ArrayList<>();
         for (Path file : List.of(
-                machine.resolve("tls/ca.pem"), machine.resolve("tls/raft-ca.pem"), files.resolve("tls/client-ca.pem"))) {
+                machine.resolve("tls/ca.pem"),
+                machine.resolve("tls/raft-ca.pem"),
+                files.resolve("tls/client-ca.pem"))) {
             all.addAll(Pem.certificates(Files.readString(file)));
         }
         return all;

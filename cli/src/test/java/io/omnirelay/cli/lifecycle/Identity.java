@@ -26,8 +26,8 @@ import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A token or a certificate with its key. It makes each call in a new TLS handshake with one node, and never retries, so a
- * refusal cannot be mistaken for anything else.
+ * A token or a certificate with its key. It makes each call in a new TLS handshake with one node, and never retries, so
+ * a refusal cannot be mistaken for anything else.
  */
 record Identity(String name, @Nullable Credential certificate, String token) {
     /** What {@link #get} returns if the node ends the handshake. */

@@ -100,7 +100,10 @@ final class Ledger {
     long anyRevision() {
         List<Period> all = periods().toList();
         Period period = all.get(random.nextInt(all.size()));
-        return lastWrite > 0 && random.nextBoolean() ? lastWrite : random.nextBoolean() ? period.first() : period.last();
+        if (lastWrite > 0 && random.nextBoolean()) {
+            return lastWrite;
+        }
+        return random.nextBoolean() ? period.first() : period.last();
     }
 
     private void begin(long first, Map<String, Integer> next) {

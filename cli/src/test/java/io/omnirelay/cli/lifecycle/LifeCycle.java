@@ -14,9 +14,9 @@ import java.util.SplittableRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The life of a quorum of real nodes, operated through the command line. After every step, the documents are as expected,
- * every current credential works, no retired, revoked or expired one does, a lease is granted, and no fencing number
- * repeats.
+ * The life of a quorum of real nodes, operated through the command line. After every step, the documents are as
+ * expected, every current credential works, no retired, revoked or expired one does, a lease is granted, and no fencing
+ * number repeats.
  */
 final class LifeCycle {
     /** A certificate that lasts 90 days is due for renewal after one such step, and expires during the second. */

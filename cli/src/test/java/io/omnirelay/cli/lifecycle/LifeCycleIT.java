@@ -62,8 +62,9 @@ class LifeCycleIT {
 
     @Test
     void saveOverABrokenChain_startsANewOne() throws Exception {
-        run(List.of(WRITE, SAVE, DAMAGE_FILE, WRITE, SAVE, WRITE, SAVE, WRITE, SAVE, DELETE_FILE, RESTORE_NEWEST), life ->
-                life.take(List.of(WRITE, SAVE, COPY_FOLDER, WRITE, RESTORE_NEWEST)));
+        run(
+                List.of(WRITE, SAVE, DAMAGE_FILE, WRITE, SAVE, WRITE, SAVE, WRITE, SAVE, DELETE_FILE, RESTORE_NEWEST),
+                life -> life.take(List.of(WRITE, SAVE, COPY_FOLDER, WRITE, RESTORE_NEWEST)));
     }
 
     @Test

@@ -14,7 +14,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The administrator's machine: it has the quorum's directory, and runs the command line. */
 final class Operator {
-    /** The property that names a file in which the process of a recovery keeps its classes, to start faster next time. */
+    /**
+     * The property that names a file in which the process of a recovery keeps its classes, to start faster next time.
+     */
     static final String CLASS_ARCHIVE = "lifecycle.class-archive";
 
     private final Path directory;

@@ -9,8 +9,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs {@code lifecycle.sequences} sequences with the seeds from {@code lifecycle.seed} on, in {@code lifecycle.workers}
- * JVMs. A failure prints the properties that replay it, and {@code lifecycle.steps} can be shortened to find its cause.
+ * Runs {@code lifecycle.sequences} sequences with the seeds from {@code lifecycle.seed} on, in {@code
+ * lifecycle.workers} JVMs. A failure prints the properties that replay it, and {@code lifecycle.steps} can be shortened
+ * to find its cause.
  */
 @Tag("nightly")
 class RandomSequencesIT {

@@ -17,8 +17,8 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs sequences in several JVMs at once. TLS reads the system clock, so time can only pass for a whole process, and each
- * {@link Worker} runs one sequence at a time.
+ * Runs sequences in several JVMs at once. TLS reads the system clock, so time can only pass for a whole process, and
+ * each {@link Worker} runs one sequence at a time.
  */
 final class Workers {
     static final String SEQUENCES = "sequences";
@@ -49,7 +49,8 @@ final class Workers {
                 workers.add(start(directory, number, port));
             }
             for (NodeProcess worker : workers) {
-                assertThat(worker.awaitEnd(Duration.ofNanos(began + limit - System.nanoTime())) && worker.exitCode() == 0)
+                Duration left = Duration.ofNanos(began + limit - System.nanoTime());
+                assertThat(worker.awaitEnd(left) && worker.exitCode() == 0)
                         .as("a worker in %s ends well: %s", directory, worker.lastLines(40))
                         .isTrue();
             }

@@ -36,8 +36,9 @@ import java.util.TreeMap;
 /**
  * Applies {@link StoredTimes} to the state after log time was moved back, or the records came from another registry.
  *
- * <p>The small rows of the meta table move together with log time. Records and stored outcomes can be many, so the leader
- * moves them in steps. A record gets a new revision, because watchers, backups and other regions must see the change.
+ * <p>The small rows of the meta table move together with log time. Records and stored outcomes can be many, so the
+ * leader moves them in steps. A record gets a new revision, because watchers, backups and other regions must see the
+ * change.
  */
 public final class Deadlines {
     private static final int ROWS_PER_STEP = 1_000;
@@ -133,8 +134,10 @@ public final class Deadlines {
         }
         long updatedAtMs = Times.unixMs(kind.meta(record).getUpdatedAt());
         boolean isFromTheFuture = updatedAtMs > context.timeMs();
-        T moved = StoredTimes.moved(record, context.timeMs(), isFromTheFuture ? LogTime.aheadMs(context, updatedAtMs) : 0);
-        if (!moved.equals(record) || (isFromTheFuture && record instanceof Peer peer && PeerIndexes.hasDeparted(peer))) {
+        long aheadMs = isFromTheFuture ? LogTime.aheadMs(context, updatedAtMs) : 0;
+        T moved = StoredTimes.moved(record, context.timeMs(), aheadMs);
+        boolean awaitsRemoval = record instanceof Peer peer && PeerIndexes.hasDeparted(peer);
+        if (!moved.equals(record) || (isFromTheFuture && awaitsRemoval)) {
             context.asRegistry(() -> context.change(ref, record, moved));
         }
     }
