@@ -21,10 +21,13 @@ final class Worker {
         Hosts.Network network = new Hosts.Network(number, Integer.parseInt(args[2]));
         Clocks clocks = new Clocks(new FakeClock(Workers.clock(directory, number)));
         List<String> sequences = Files.readAllLines(directory.resolve(Workers.SEQUENCES));
+        // On busy cores, loading the classes can take longer than a call may. This run is not one of the test's.
+        run(new Sequence(0, 1, List.of(Step.SAVE)), directory.resolve("warm-up-" + number), network, clocks);
         for (int i = 0; i < sequences.size(); i++) {
             Path own = directory.resolve(Integer.toString(i));
             if (claim(own)) {
-                Files.writeString(Workers.result(directory, i), run(sequences.get(i), own, network, clocks));
+                Sequence sequence = Sequence.parse(sequences.get(i));
+                Files.writeString(Workers.result(directory, i), run(sequence, own, network, clocks));
             }
         }
         System.exit(0);
@@ -40,14 +43,14 @@ final class Worker {
     }
 
     /** Returns the failure, or an empty text. Only the files of a failure are kept. */
-    private static String run(String sequence, Path directory, Hosts.Network network, Clocks clocks)
+    private static String run(Sequence sequence, Path directory, Hosts.Network network, Clocks clocks)
             throws Exception {
         System.out.println("=== " + sequence);
         long began = System.nanoTime();
         try {
             Path files = directory.resolve("files");
             System.out.println(
-                    LifeCycle.run(Sequence.parse(sequence), files, network, clocks, LifeCycle::checkAtEnd));
+                    LifeCycle.run(sequence, files, network, clocks, LifeCycle::checkAtEnd));
             System.out.println("passed in " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) + " ms");
             DurableFiles.deleteTree(files);
             return "";
