@@ -215,7 +215,7 @@ public final class LogFiles {
             throw StartupException.corrupted(
                     file.path(),
                     "the Raft log is damaged at byte " + entries.end() + ": entry " + (whole + 1)
-                            + " is incomplete, but it was followed by others, up to entry " + end
+                            + " is invalid, but the log was complete up to entry " + end
                             + ", so it may have been acknowledged");
         }
     }

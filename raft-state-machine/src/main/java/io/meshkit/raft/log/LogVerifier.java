@@ -14,7 +14,7 @@ public final class LogVerifier {
     private LogVerifier() {}
 
     /**
-     * Reads every file of the log. The last entry is not judged, because it may be being written.
+     * Reads every file of the log. An incomplete last entry is not damage, because it may be being written.
      *
      * @param bytesRead called after each file; it may block to limit the rate
      * @throws CorruptionException for the first damaged file

@@ -33,6 +33,7 @@ final class SegmentEntries {
     private final TreeMap<Long, Long> terms = new TreeMap<>();
 
     private int end;
+    private long next;
     private @Nullable LogPosition last;
 
     private SegmentEntries(byte[] bytes) {
@@ -51,6 +52,7 @@ final class SegmentEntries {
             return;
         }
         end = header;
+        next = first;
         for (long index = first; index <= lastMax; index++) {
             Frame frame = frameAt(end);
             if (frame == null || frame.position.index() != index) {
@@ -58,6 +60,7 @@ final class SegmentEntries {
             }
             end = frame.end;
             last = frame.position;
+            next = index + 1;
             if (terms.isEmpty() || terms.lastEntry().getValue() != last.term()) {
                 terms.put(index, last.term());
             }
@@ -92,7 +95,10 @@ final class SegmentEntries {
                 && (bytes[end] != 0 || !Arrays.equals(bytes, end, bytes.length - 1, bytes, end + 1, bytes.length));
     }
 
-    /** The highest index of a complete entry after the damage, if it is above the last one before it. */
+    /**
+     * The highest index of an entry that was written completely, at or after the damage. Empty if a crash explains the
+     * damage.
+     */
     OptionalLong highestInRest() {
         long highest = last == null ? -1 : last.index();
         boolean found = false;
@@ -104,7 +110,10 @@ final class SegmentEntries {
             }
             offset = frame == null ? offset + 1 : frame.end;
         }
-        return found ? OptionalLong.of(highest) : OptionalLong.empty();
+        if (found) {
+            return OptionalLong.of(highest);
+        }
+        return end > 0 && FlippedByte.explains(bytes, end) ? OptionalLong.of(next) : OptionalLong.empty();
     }
 
     /** The term of an entry up to {@link #last}. */

@@ -90,6 +90,23 @@ class LogFilesTest {
     }
 
     @Test
+    void flippedByteInTheLastEntry_isNotTakenForATornWrite() throws Exception {
+        TestLog.copy(oneFile, image);
+        Path file = file("log_inprogress_0");
+        int from = OFFSETS[9];
+        int end = OFFSETS[10];
+        byte[] sound = Files.readAllBytes(file);
+        for (int offset : new int[] {from, from + 2, from + 3, from + 7, from + LARGE / 2, end - 5, end - 4, end - 1}) {
+            for (int mask : new int[] {0x01, 0x80, 0xff}) {
+                byte[] flipped = sound.clone();
+                flipped[offset] ^= (byte) mask;
+                Files.write(file, flipped);
+                requireRefused(new LogPosition(1, 8), file.toString(), "byte " + from, "entry 9");
+            }
+        }
+    }
+
+    @Test
     void tornEntryBeforeAWholeOne_isRefused() throws Exception {
         TestLog.copy(oneFile, image);
         Path file = file("log_inprogress_0");

@@ -1,0 +1,84 @@
+package io.meshkit.raft.log;
+
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32C;
+
+/**
+ * Tells a last log entry with one wrong byte from one that a crash has left incomplete. The first may have been
+ * acknowledged, so it must not be truncated. A crash leaves zeros in whole sectors, or from some byte to the end.
+ */
+final class FlippedByte {
+
+    private static final int SECTOR_BYTES = 512;
+    private static final int CHECKSUM_BYTES = Integer.BYTES;
+    private static final int LENGTH_BYTES_MAX = 4;
+
+    /** The polynomial of CRC32C, with its bits reversed. */
+    private static final int POLYNOMIAL = 0x82F63B78;
+
+    private FlippedByte() {}
+
+    /** Whether the bytes from the offset on are one entry with a single wrong byte, followed by zeros. */
+    static boolean explains(byte[] file, int offset) {
+        int dataEnd = file.length;
+        while (dataEnd > offset && file[dataEnd - 1] == 0) {
+            dataEnd--;
+        }
+        // The length at the start cannot be trusted. An entry ends with its checksum, whose last byte is rarely zero.
+        int bodyEnd = dataEnd - CHECKSUM_BYTES;
+        for (int lengthBytes = 1; lengthBytes <= LENGTH_BYTES_MAX; lengthBytes++) {
+            int length = bodyEnd - offset - lengthBytes;
+            if (length > 0 && varint(length).length == lengthBytes) {
+                return !hasZeroSector(file, offset, dataEnd) && hasOneWrongByte(file, offset, varint(length), bodyEnd);
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasOneWrongByte(byte[] file, int offset, byte[] length, int bodyEnd) {
+        int wrongInLength = 0;
+        for (int i = 0; i < length.length; i++) {
+            wrongInLength += file[offset + i] == length[i] ? 0 : 1;
+        }
+        int bodyBytes = bodyEnd - offset - length.length;
+        CRC32C checksum = new CRC32C();
+        checksum.update(length);
+        checksum.update(file, offset + length.length, bodyBytes);
+        int difference = (int) checksum.getValue() ^ ByteBuffer.wrap(file).getInt(bodyEnd);
+        if (wrongInLength > 0) {
+            return wrongInLength == 1 && difference == 0;
+        }
+        for (int shift = 0; shift < Integer.SIZE; shift += Byte.SIZE) {
+            if ((difference & ~(0xff << shift)) == 0) {
+                // The wrong byte is in the checksum.
+                return difference != 0;
+            }
+        }
+        // A CRC is linear: run backwards to the wrong byte, the difference shrinks to that of this byte.
+        for (int i = 0; i < bodyBytes; i++) {
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                difference = difference < 0 ? ((difference ^ POLYNOMIAL) << 1) | 1 : difference << 1;
+            }
+            if ((difference & ~0xff) == 0) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasZeroSector(byte[] file, int from, int to) {
+        int zeros = 0;
+        for (int i = from; i < to && zeros < SECTOR_BYTES; i++) {
+            zeros = file[i] == 0 ? zeros + 1 : 0;
+        }
+        return zeros == SECTOR_BYTES;
+    }
+
+    private static byte[] varint(int value) {
+        byte[] bytes = new byte[(Integer.SIZE - Integer.numberOfLeadingZeros(value) + 6) / 7];
+        for (int i = 0; i < bytes.length; i++) {
+            bytes[i] = (byte) (((value >>> (7 * i)) & 0x7f) | (i < bytes.length - 1 ? 0x80 : 0));
+        }
+        return bytes;
+    }
+}
