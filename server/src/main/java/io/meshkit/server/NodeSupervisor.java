@@ -44,6 +44,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
      */
     private static final long CLOSE_SECONDS = 60;
 
+    /** How long a corrupted node may take to finish its start, so that it can keep voting. */
+    private static final long START_SECONDS = 20;
+
     private final LiveConfig live;
     private final Reloader reloader;
     private final String version;
@@ -135,10 +138,12 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
         /** Completes when the quarantine of a corrupted node is over. */
         private final CompletableFuture<Void> leaving = new CompletableFuture<>();
 
+        /** Completes with whether a quarantine begins. */
+        private final CompletableFuture<Boolean> quarantined = new CompletableFuture<>();
+
         // Guarded by the supervisor.
         private @Nullable RegistryNode running;
         private @Nullable CorruptionException damage;
-        private boolean isQuarantined;
 
         Optional<CorruptionException> damage() {
             synchronized (NodeSupervisor.this) {
@@ -173,7 +178,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
             CorruptionException found = damage;
             // A node that is being replaced already finds the damage again after its start.
             if (damaged != null && found != null && restarter == null && !closed && isCurrent(damaged)) {
-                isQuarantined = true;
+                quarantined.complete(true);
                 replace(() -> repair(damaged, found));
             }
         }
@@ -199,10 +204,9 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
             Optional<CorruptionException> found = CorruptionException.in(cause);
             if (found.isPresent()) {
                 corrupted(found.get());
-                synchronized (NodeSupervisor.this) {
-                    if (!isQuarantined) {
-                        leaving.complete(null);
-                    }
+                // A node that is starting is quarantined once it has started. If its start fails, it waits for this thread.
+                if (!quarantined.completeOnTimeout(false, START_SECONDS, TimeUnit.SECONDS).join()) {
+                    leaving.complete(null);
                 }
                 // The apply thread cannot continue. Ratis would stop if it failed, but still votes while it waits.
                 leaving.join();

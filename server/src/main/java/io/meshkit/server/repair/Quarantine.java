@@ -79,8 +79,9 @@ public final class Quarantine {
             isLeaving = true;
             Map<NodeId, ReportDamageResponse> answers = report.send(others, outlook);
             answers.values().removeIf(ReportDamageResponse::getUnavailable);
-            Optional<NodeId> sound = answers.keySet().stream()
-                    .filter(id -> !answers.get(id).getCorrupted())
+            Optional<NodeId> sound = answers.entrySet().stream()
+.filter(answer -> !answer.getValue().getCorrupted())
+.map(Map.Entry::getKey)
                     .findFirst();
             boolean mayLeave = sound.isPresent()
                     && !members.changing()
