@@ -128,6 +128,20 @@ class RecoveredTrustIT {
                 .contains("a recovery has lost its record");
     }
 
+    @Test
+    void runningQuorumWhoseMemberCaTheCopyDoesNotKnow_failsTheCheck_andIsNotRecovered() throws Exception {
+        save();
+        copy("quorum", "before");
+        cli.ok("quorum", "ca", "rotate", "member", "--clients-ready", "--force");
+
+        Cli.Result check = check("before", "backups");
+        assertThat(check.exitCode()).isEqualTo(6);
+        assertThat(check.err()).contains("out of date", "node-1 is running");
+        assertThat(cli.run("quorum", "recover", "--data", path("before"), "--from", path("backups"), "--no-start", "-y")
+                        .err())
+                .contains("has not lost its majority");
+    }
+
     private void save() {
         cli.ok("mesh", "snapshot", "save", path("backups") + "/");
     }

@@ -68,8 +68,6 @@ import picocli.CommandLine.ParentCommand;
 @IgnoredOptions({"--timeout", "--consistency", "--node", "--json", "--output"})
 @SuppressWarnings("NullAway.Init") // The parent and the source are set by picocli.
 final class RecoverCommand implements Callable<Integer> {
-    private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
-    private static final Duration READINESS_LAG = Duration.ofMillis(1_100);
     private static final Duration STOP_GRACE = Duration.ofSeconds(10);
 
     @ParentCommand
@@ -298,45 +296,13 @@ final class RecoverCommand implements Callable<Integer> {
             return List.of();
         }
         try (Session session = quorum.session(layout)) {
-            List<QuorumView.Seen> seen =
-                    MemberPoll.askNamed(session.client(), ASK_LIMIT).nodes();
-            if (!dryRun) {
-                requireLost(session, seen);
+            RunningMembers running = new RunningMembers(session.client(), former);
+            if (dryRun) {
+                running.requireTrust();
+            } else {
+                running.requireLost();
             }
-            for (QuorumView.Seen node : seen) {
-                if (node.status() != null && node.status().getClusterId().equals(former.clusterId())) {
-                    try {
-                        return KnownAuthorities.of(session.client()
-                                .call(
-                                        AuthorityServiceGrpc.getListAuthoritiesMethod(),
-                                        ListAuthoritiesRequest.getDefaultInstance(),
-                                        new CallSettings(ASK_LIMIT, node.node(), false)));
-                    } catch (RegistryException e) {
-                        quorum.streams()
-                                .err()
-                                .println("note: " + node.node() + " has not listed its CAs: "
-                                        + Visible.line(e.detail().getMessage()));
-                    }
-                }
-            }
-            return List.of();
-        }
-    }
-
-    private static void requireLost(Session session, List<QuorumView.Seen> first) throws InterruptedException {
-        List<QuorumView.Seen> seen = first;
-        if (seen.stream().anyMatch(QuorumView.Seen::ready)) {
-            // A node reports that it is ready for up to a second after it has lost the others.
-            Thread.sleep(READINESS_LAG);
-            seen = MemberPoll.askNamed(session.client(), ASK_LIMIT).nodes();
-        }
-        long answering = seen.stream().filter(node -> node.status() != null).count();
-        if (answering > seen.size() / 2 || seen.stream().anyMatch(QuorumView.Seen::ready)) {
-            throw RegistryException.of(
-                    ErrorCode.PRECONDITION_FAILED,
-                    "the quorum has not lost its majority: " + answering + " of " + seen.size() + " nodes answer",
-                    "A member without its data recovers by itself, and omnirelay mesh snapshot restore undoes a bad"
-                            + " change. To replace this quorum anyway, stop its nodes first.");
+            return running.authorities(quorum.streams());
         }
     }
 

@@ -1,0 +1,108 @@
+package io.omnirelay.cli.quorum;
+
+import io.meshkit.api.ErrorCode;
+import io.meshkit.api.RegistryException;
+import io.meshkit.client.CallSettings;
+import io.meshkit.client.ClientContext;
+import io.meshkit.client.MeshKitClient;
+import io.meshkit.v1.AuthorityRecord;
+import io.meshkit.v1.AuthorityServiceGrpc;
+import io.meshkit.v1.ErrorDetail;
+import io.meshkit.v1.ListAuthoritiesRequest;
+import io.omnirelay.cli.ops.backup.KnownAuthorities;
+import io.omnirelay.cli.ops.members.MemberPoll;
+import io.omnirelay.cli.ops.members.QuorumView.Seen;
+import io.omnirelay.cli.output.Streams;
+import io.omnirelay.cli.output.Visible;
+import io.omnirelay.pki.QuorumAuthority;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The members that still run when their quorum is to be recovered, or when its recovery is checked. */
+final class RunningMembers {
+    private static final Duration ASK_LIMIT = Duration.ofSeconds(3);
+    private static final Duration READINESS_LAG = Duration.ofMillis(1_100);
+
+    private final MeshKitClient client;
+    private final ClientContext context;
+    private List<Seen> seen;
+
+    RunningMembers(MeshKitClient client, ClientContext context) {
+        this.client = client;
+        this.context = context;
+        this.seen = MemberPoll.askNamed(client, ASK_LIMIT).nodes();
+    }
+
+    /** @throws RegistryException if a majority runs, even one that does not accept the directory's credential */
+    void requireLost() throws InterruptedException {
+        if (seen.stream().anyMatch(Seen::ready)) {
+            // A node reports that it is ready for up to a second after it has lost the others.
+            Thread.sleep(READINESS_LAG);
+            seen = MemberPoll.askNamed(client, ASK_LIMIT).nodes();
+        }
+        long answering = seen.stream()
+                .filter(node -> node.status() != null || distrusts(node))
+                .count();
+        if (answering > seen.size() / 2 || seen.stream().anyMatch(Seen::ready)) {
+            throw RegistryException.of(
+                    ErrorCode.PRECONDITION_FAILED,
+                    "the quorum has not lost its majority: " + answering + " of " + seen.size() + " nodes answer",
+                    "A member without its data recovers by itself, and omnirelay mesh snapshot restore undoes a bad"
+                            + " change. To replace this quorum anyway, stop its nodes first.");
+        }
+    }
+
+    /** @throws RegistryException if members run, but none of them and the directory trust each other */
+    void requireTrust() {
+        if (seen.stream().anyMatch(node -> node.status() != null)) {
+            return;
+        }
+        for (Seen node : seen) {
+            ErrorDetail error = node.error();
+            if (error != null && distrusts(node)) {
+                throw RegistryException.of(
+                        ErrorCode.PRECONDITION_FAILED,
+                        "the quorum's directory is out of date: " + node.node() + " is running, but "
+                                + Visible.line(error.getMessage()),
+                        "A CA was rotated, or the administrator's credential has ended. Copy the current directory"
+                                + " off site, and save a backup.");
+            }
+        }
+    }
+
+    /** Whether the node runs and refuses the credential or is not trusted, unless it belongs to another quorum. */
+    private boolean distrusts(Seen node) {
+        ErrorDetail error = node.error();
+        return error != null
+                && new RegistryException(error).code() == ErrorCode.UNAUTHENTICATED
+                && context.endpoints().stream()
+                        .filter(endpoint -> endpoint.node().equals(node.node()))
+                        .flatMap(endpoint -> ShownCertificate.of(endpoint, ASK_LIMIT).stream())
+                        .anyMatch(certificate -> quorumIds(certificate).allMatch(context.clusterId()::equals));
+    }
+
+    private static Stream<String> quorumIds(X509Certificate certificate) {
+        return Stream.of(QuorumAuthority.values()).flatMap(kind -> kind.quorumId(certificate).stream());
+    }
+
+    /** The CAs according to the first member that lists them; empty if none does. */
+    List<AuthorityRecord> authorities(Streams streams) {
+        for (Seen node : seen) {
+            if (node.status() != null && node.status().getClusterId().equals(context.clusterId())) {
+                try {
+                    return KnownAuthorities.of(client.call(
+                            AuthorityServiceGrpc.getListAuthoritiesMethod(),
+                            ListAuthoritiesRequest.getDefaultInstance(),
+                            new CallSettings(ASK_LIMIT, node.node(), false)));
+                } catch (RegistryException e) {
+                    streams.err()
+                            .println("note: " + node.node() + " has not listed its CAs: "
+                                    + Visible.line(e.detail().getMessage()));
+                }
+            }
+        }
+        return List.of();
+    }
+}

@@ -1,0 +1,55 @@
+package io.omnirelay.cli.quorum;
+
+import io.meshkit.client.Endpoint;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the certificate of a node without trusting it: the handshake is ended as soon as the certificate arrives. */
+final class ShownCertificate implements X509TrustManager {
+
+    private volatile @Nullable X509Certificate shown;
+
+    private ShownCertificate() {}
+
+    static Optional<X509Certificate> of(Endpoint node, Duration limit) {
+        ShownCertificate reader = new ShownCertificate();
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {reader}, null);
+            try (SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket()) {
+                socket.connect(new InetSocketAddress(node.host(), node.httpsPort()), (int) limit.toMillis());
+                socket.setSoTimeout((int) limit.toMillis());
+                socket.startHandshake();
+            }
+        } catch (IOException | GeneralSecurityException expected) {
+            // No handshake succeeds.
+        }
+        return Optional.ofNullable(reader.shown);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        shown = chain[0];
+        throw new CertificateException("the certificate is only read");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        throw new CertificateException("this is not a server");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+}
