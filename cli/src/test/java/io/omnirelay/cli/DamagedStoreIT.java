@@ -65,7 +65,9 @@ class DamagedStoreIT {
         awaitRepair("node-1");
 
         Path file = damageRecords("node-2");
-        assertThat(typed(1, "quorum scrub")).containsPattern("node-2 +corrupted").contains(file + " is corrupted");
+        assertThat(typed(1, "quorum scrub"))
+                .containsPattern("node-2 +corrupted")
+                .contains(file + " is corrupted");
         awaitRepair("node-2");
     }
 
@@ -75,7 +77,9 @@ class DamagedStoreIT {
 
     private void awaitRepair(String node) {
         Await.until(() -> hasSetDataAside(node));
-        Await.every(500).until(() -> run("quorum status").exitCode() == 0 && run("quorum scrub").exitCode() == 0);
+        Await.every(500)
+                .until(() -> run("quorum status").exitCode() == 0
+                        && run("quorum scrub").exitCode() == 0);
     }
 
     /** Flips a byte among the documents. A table file names its column family in its properties. */

@@ -99,10 +99,7 @@ class RecoveredTrustIT {
         cli.ok("quorum", "ca", "rotate", "member", "--clients-ready", "--force");
         cli.ok("quorum", "ca", "fetch", "--context", path("workload"));
         assertWork("quorum", "token", "workload");
-        Files.copy(
-                directory.resolve("quorum/tls/ca.pem"),
-                trustOf("unrecorded"),
-                StandardCopyOption.REPLACE_EXISTING);
+        Files.copy(directory.resolve("quorum/tls/ca.pem"), trustOf("unrecorded"), StandardCopyOption.REPLACE_EXISTING);
         assertWork("unrecorded");
         cli.ok("mesh", "bootstrap", "revoke-certificate", "--spiffe-id", "workload/web/w", "--yes");
         assertThat(cli.run("mesh", "whoami", "--context", path("unrecorded")).err())
@@ -174,7 +171,8 @@ class RecoveredTrustIT {
     }
 
     private Path trustOf(String context) throws IOException {
-        return ClientContext.load(directory.resolve(context).resolve("client.yaml")).ca();
+        return ClientContext.load(directory.resolve(context).resolve("client.yaml"))
+                .ca();
     }
 
     /** A copy of that directory's context that has no token, and trusts the current CAs. */

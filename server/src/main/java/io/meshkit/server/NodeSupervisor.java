@@ -3,6 +3,7 @@ package io.meshkit.server;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.StartupException;
+import io.meshkit.raft.log.LogVerifier;
 import io.meshkit.server.clock.CheckedClock;
 import io.meshkit.server.clock.NodeClock;
 import io.meshkit.server.config.ConfigException;
@@ -11,15 +12,14 @@ import io.meshkit.server.lifecycle.ServerHook;
 import io.meshkit.server.lifecycle.StartSequence;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
+import io.meshkit.storage.CorruptionException;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import io.meshkit.raft.log.LogVerifier;
-import io.meshkit.storage.CorruptionException;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -204,8 +204,11 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
             Optional<CorruptionException> found = CorruptionException.in(cause);
             if (found.isPresent()) {
                 corrupted(found.get());
-                // A node that is starting is quarantined once it has started. If its start fails, it waits for this thread.
-                if (!quarantined.completeOnTimeout(false, START_SECONDS, TimeUnit.SECONDS).join()) {
+                // A node that is starting is quarantined once it has started. If its start fails, it waits for this
+                // thread.
+                if (!quarantined
+                        .completeOnTimeout(false, START_SECONDS, TimeUnit.SECONDS)
+                        .join()) {
                     leaving.complete(null);
                 }
                 // The apply thread cannot continue. Ratis would stop if it failed, but still votes while it waits.

@@ -1,5 +1,6 @@
 package io.meshkit.server;
 
+import io.grpc.BindableService;
 import io.meshkit.raft.FatalHandler;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
@@ -18,9 +19,11 @@ import io.meshkit.server.disk.DiskGate;
 import io.meshkit.server.disk.DiskWatch;
 import io.meshkit.server.internode.AuthorityNodeService;
 import io.meshkit.server.internode.ClockNodeService;
+import io.meshkit.server.internode.GrpcRepairCalls;
 import io.meshkit.server.internode.LeaseNodeService;
 import io.meshkit.server.internode.MemberNodeService;
 import io.meshkit.server.internode.NodeServer;
+import io.meshkit.server.internode.RepairNodeService;
 import io.meshkit.server.lifecycle.Closing;
 import io.meshkit.server.lifecycle.RuntimeInfo;
 import io.meshkit.server.lifecycle.StartSequence;
@@ -30,33 +33,30 @@ import io.meshkit.server.members.MemberWatch;
 import io.meshkit.server.observe.EntryMetrics;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
+import io.meshkit.server.repair.DamagedMember;
+import io.meshkit.server.repair.Quarantine;
+import io.meshkit.server.repair.RepairCalls;
+import io.meshkit.server.repair.ReportingStore;
 import io.meshkit.server.timekeeping.ClockWatch;
 import io.meshkit.server.verbs.waiting.Deadline;
 import io.meshkit.server.wiring.AppliedEntries;
 import io.meshkit.server.wiring.ClientService;
 import io.meshkit.server.wiring.ClientState;
+import io.meshkit.server.wiring.DamageChecks;
 import io.meshkit.server.wiring.MemberLinks;
 import io.meshkit.server.wiring.NodeAnswers;
 import io.meshkit.server.wiring.NodeContext;
 import io.meshkit.server.wiring.RegistryState;
 import io.meshkit.server.wiring.ReplicaConfigs;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.StoreSnapshot;
 import io.omnirelay.pki.SecretFiles;
 import java.io.IOException;
-import io.grpc.BindableService;
-import io.meshkit.server.wiring.DamageChecks;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import io.meshkit.storage.CorruptionException;
-import io.meshkit.server.internode.GrpcRepairCalls;
-import io.meshkit.server.internode.RepairNodeService;
-import io.meshkit.server.repair.DamagedMember;
-import io.meshkit.server.repair.Quarantine;
-import io.meshkit.server.repair.RepairCalls;
-import io.meshkit.server.repair.ReportingStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -159,7 +159,8 @@ final class RegistryNode implements AutoCloseable {
                 () -> replica.trouble().or(memberWatch::trouble));
         Quarantine quarantine = new Quarantine(replica, answers.diskProblems(), repairs);
         List<BindableService> damageServices = List.of(
-                new RepairNodeService(quarantine), DamageChecks.startHashChecks(node, replica, members, entries, fatal));
+                new RepairNodeService(quarantine),
+                DamageChecks.startHashChecks(node, replica, members, entries, fatal));
         start.run("node port", () -> serveMembers(node, members, answers, damageServices));
         start.run(
                 "client ports",
@@ -186,7 +187,10 @@ final class RegistryNode implements AutoCloseable {
                                 replicaConfig,
                                 new ReplicaParts(
                                         node.tracing().around(RegistryState.replicated()),
-                                        ReportingStore.around(ReplicaConfigs.opener(node.config().storage()), fatal),
+                                        ReportingStore.around(
+                                                ReplicaConfigs.opener(
+                                                        node.config().storage()),
+                                                fatal),
                                         members.calls(),
                                         entries,
                                         fatal,
@@ -220,7 +224,8 @@ final class RegistryNode implements AutoCloseable {
         return memberWatch;
     }
 
-    private static void serveMembers(NodeContext node, MemberLinks members, NodeAnswers answers, List<BindableService> more) throws IOException {
+    private static void serveMembers(
+            NodeContext node, MemberLinks members, NodeAnswers answers, List<BindableService> more) throws IOException {
         RenewalAnswers renewals = answers.bootstrapping().renewals(answers.proposals());
         List<BindableService> services = new ArrayList<>(more);
         services.add(new LeaseNodeService(answers.leases()));

@@ -94,9 +94,13 @@ class DamageChecksIT {
                     MeshKitClient client = client(quorum)) {
                 writeDocuments(client);
                 client.replication()
-                        .start(StartReplicationRequest.newBuilder().setRegion(eu).build());
+                        .start(StartReplicationRequest.newBuilder()
+                                .setRegion(eu)
+                                .build());
                 Replication replication = client.replication()
-                        .addRegion(AddRegionRequest.newBuilder().setRegion(us.region()).build())
+                        .addRegion(AddRegionRequest.newBuilder()
+                                .setRegion(us.region())
+                                .build())
                         .getReplication();
                 TestQuorum.as(QuorumFiles.ADMIN_TOKEN, QuorumServiceGrpc.newBlockingStub(quorum.channel(DAMAGED)))
                         .createSnapshot(CreateSnapshotRequest.getDefaultInstance());
@@ -158,8 +162,14 @@ class DamageChecksIT {
         for (int i = 0; i < DOCUMENTS; i++) {
             byte[] noise = new byte[NOISE_BYTES];
             random.nextBytes(noise);
-            Value text = Value.newBuilder().setStringValue(HexFormat.of().formatHex(noise)).build();
-            client.config().patch("document-" + i, Struct.newBuilder().putFields("text", text).build(), WHY);
+            Value text = Value.newBuilder()
+                    .setStringValue(HexFormat.of().formatHex(noise))
+                    .build();
+            client.config()
+                    .patch(
+                            "document-" + i,
+                            Struct.newBuilder().putFields("text", text).build(),
+                            WHY);
         }
     }
 

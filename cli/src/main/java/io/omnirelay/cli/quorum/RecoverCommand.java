@@ -3,12 +3,9 @@ package io.omnirelay.cli.quorum;
 import com.google.protobuf.util.Timestamps;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
-import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.v1.AuthorityRecord;
-import io.meshkit.v1.AuthorityServiceGrpc;
-import io.meshkit.v1.ListAuthoritiesRequest;
 import io.meshkit.v1.RecoveryReport;
 import io.meshkit.v1.RecoveryTask;
 import io.meshkit.v1.RenewalCheck;
@@ -16,12 +13,8 @@ import io.omnirelay.cli.common.ContextResolver;
 import io.omnirelay.cli.common.Hosts;
 import io.omnirelay.cli.common.IgnoredOptions;
 import io.omnirelay.cli.common.Session;
-import io.omnirelay.cli.ops.backup.KnownAuthorities;
-import io.omnirelay.cli.ops.members.MemberPoll;
-import io.omnirelay.cli.ops.members.QuorumView;
 import io.omnirelay.cli.output.Confirmation;
 import io.omnirelay.cli.output.Streams;
-import io.omnirelay.cli.output.Visible;
 import io.omnirelay.cli.quorum.files.Layout;
 import io.omnirelay.cli.quorum.files.NodeMarks;
 import io.omnirelay.cli.quorum.files.NodeSpec;
@@ -419,10 +412,9 @@ final class RecoverCommand implements Callable<Integer> {
         if (!elsewhere.isEmpty()) {
             quorum.streams()
                     .out()
-                    .println(
-                            "Start " + String.join(", ", elsewhere) + ": on this machine with " + quorum.up(layout)
-                                    + "; on another, after replacing tls/ca.pem, tls/raft-ca.pem and the node's whole"
-                                    + " directory there, including data/, with the new ones.");
+                    .println("Start " + String.join(", ", elsewhere) + ": on this machine with " + quorum.up(layout)
+                            + "; on another, after replacing tls/ca.pem, tls/raft-ca.pem and the node's whole"
+                            + " directory there, including data/, with the new ones.");
             return 0;
         }
         quorum.data = layout.directory();

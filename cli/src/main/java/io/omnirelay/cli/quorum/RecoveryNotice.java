@@ -47,8 +47,7 @@ record RecoveryNotice(RecoverySource source, RecoveryReport report, RecoveredFil
     /** @param warnings about the files, as full sentences */
     void print(Path from, List<Endpoint> members, List<String> warnings, PrintStream out) {
         String last = report.hasLastChange() ? ", changed at " + Names.of(report.getLastChange()) : "";
-        out.println(
-                "Source: " + Visible.line(from.toString()) + ", up to revision " + report.getLastRevision() + last);
+        out.println("Source: " + Visible.line(from.toString()) + ", up to revision " + report.getLastRevision() + last);
         out.println("Kept: " + report.getRecords() + " records and " + report.getAuditEntries()
                 + " audit entries, with the cluster id, CAs, tokens, certificates and revocations");
         trust.authorities().forEach(line -> out.println("  " + line));

@@ -30,7 +30,8 @@ final class Application implements AutoCloseable {
     }
 
     synchronized void write() {
-        Peer.Builder peer = Peer.newBuilder().setId("app-" + PEERS.incrementAndGet()).setRole("gateway");
+        Peer.Builder peer =
+                Peer.newBuilder().setId("app-" + PEERS.incrementAndGet()).setRole("gateway");
         try {
             client.call(
                     PeerServiceGrpc.getRegisterPeerMethod(),

@@ -91,7 +91,9 @@ final class Backups {
             Files.delete(file);
         } else {
             Files.write(file, Arrays.copyOf(content, (int) (content.length * random.nextDouble())));
-            assertThat(run("verify", "").exitCode()).as("verify of a damaged file").isNotZero();
+            assertThat(run("verify", "").exitCode())
+                    .as("verify of a damaged file")
+                    .isNotZero();
         }
         saved = null;
     }

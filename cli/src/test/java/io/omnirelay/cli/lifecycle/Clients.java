@@ -106,7 +106,8 @@ final class Clients implements AutoCloseable {
     }
 
     private Identity adminToken() throws IOException {
-        return Identity.ofToken("the administrator's token", operator.directory().resolve("admin.token"));
+        return Identity.ofToken(
+                "the administrator's token", operator.directory().resolve("admin.token"));
     }
 
     private Identity teamToken() throws IOException {

@@ -123,7 +123,8 @@ final class Ledger {
         } else {
             next.put(name, ++writes);
             Struct patch = Struct.newBuilder()
-                    .putFields("write", Value.newBuilder().setNumberValue(writes).build())
+                    .putFields(
+                            "write", Value.newBuilder().setNumberValue(writes).build())
                     .build();
             result = client.get().config().patch(name, patch, NONE).getResult();
         }

@@ -73,8 +73,8 @@ final class LifeCycle {
             life.end();
             return life.operator.transcript();
         } catch (Exception | AssertionError e) {
-            AssertionError failure = new AssertionError(
-                    sequence + " failed: " + e.getMessage() + "\n" + life.operator.transcript(), e);
+            AssertionError failure =
+                    new AssertionError(sequence + " failed: " + e.getMessage() + "\n" + life.operator.transcript(), e);
             try {
                 life.end();
             } catch (Exception | AssertionError halted) {

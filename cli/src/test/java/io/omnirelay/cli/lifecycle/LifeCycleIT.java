@@ -79,8 +79,9 @@ class LifeCycleIT {
 
     @Test
     void recoveries_followEachOther_andTheirBackupsRestore() throws Exception {
-        run(List.of(WRITE, SAVE, WRITE, RECOVER_FROM_SURVIVOR, WRITE, SAVE, WRITE), life ->
-                life.take(List.of(RECOVER_FROM_BACKUP, WRITE, SAVE, WRITE, RESTORE_NEWEST)));
+        run(
+                List.of(WRITE, SAVE, WRITE, RECOVER_FROM_SURVIVOR, WRITE, SAVE, WRITE),
+                life -> life.take(List.of(RECOVER_FROM_BACKUP, WRITE, SAVE, WRITE, RESTORE_NEWEST)));
     }
 
     @Test

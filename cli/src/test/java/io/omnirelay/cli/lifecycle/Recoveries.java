@@ -44,8 +44,8 @@ record Recoveries(
             hosts.start(others);
             try {
                 former.start(clocks, false);
-                Waits.untilAsserted(() -> assertThat(operator.run("quorum status").toString())
-                        .contains("member of the former quorum"));
+                Waits.untilAsserted(() ->
+                        assertThat(operator.run("quorum status").toString()).contains("member of the former quorum"));
             } finally {
                 former.stop();
             }

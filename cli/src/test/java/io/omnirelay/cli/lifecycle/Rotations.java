@@ -143,7 +143,9 @@ final class Rotations {
         for (Rotation rotation : finished) {
             for (Host host : hosts.members()) {
                 assertThat(host.trusted().contains(rotation.former()))
-                        .as("%s trusts the retired %s", host.name(), rotation.former().getSubjectX500Principal())
+                        .as(
+                                "%s trusts the retired %s",
+                                host.name(), rotation.former().getSubjectX500Principal())
                         .isFalse();
             }
         }
@@ -157,7 +159,9 @@ final class Rotations {
             }
             for (Endpoint node : operator.members()) {
                 assertThat(reaches(rotation.holder(), node))
-                        .as("%s accepts %s after the rotation", node.node(), rotation.holder().name())
+                        .as(
+                                "%s accepts %s after the rotation",
+                                node.node(), rotation.holder().name())
                         .isFalse();
             }
         }

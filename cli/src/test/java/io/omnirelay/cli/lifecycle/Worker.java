@@ -49,8 +49,7 @@ final class Worker {
         long began = System.nanoTime();
         try {
             Path files = directory.resolve("files");
-            System.out.println(
-                    LifeCycle.run(sequence, files, network, clocks, LifeCycle::checkAtEnd));
+            System.out.println(LifeCycle.run(sequence, files, network, clocks, LifeCycle::checkAtEnd));
             System.out.println("passed in " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) + " ms");
             DurableFiles.deleteTree(files);
             return "";

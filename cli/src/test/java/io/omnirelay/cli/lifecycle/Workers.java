@@ -41,7 +41,8 @@ final class Workers {
                 directory.resolve(SEQUENCES),
                 sequences.stream().map(Sequence::toString).toList());
         long began = System.nanoTime();
-        long limit = LIMIT.plus(LIMIT_PER_SEQUENCE.multipliedBy(sequences.size())).toNanos();
+        long limit =
+                LIMIT.plus(LIMIT_PER_SEQUENCE.multipliedBy(sequences.size())).toNanos();
         int port = Hosts.Network.of(0).port();
         List<NodeProcess> workers = new ArrayList<>();
         try {

@@ -27,9 +27,11 @@ class ScrubCommandTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         registry = new FakeRegistry(directory)
-                .on("StartScrub", request -> StartScrubResponse.newBuilder()
-                        .setScrub(scrub(State.RUNNING))
-                        .build());
+                .on(
+                        "StartScrub",
+                        request -> StartScrubResponse.newBuilder()
+                                .setScrub(scrub(State.RUNNING))
+                                .build());
         cli = new Cli(directory).with("OMNIRELAY_CONTEXT", registry.context().toString());
     }
 
@@ -63,12 +65,14 @@ class ScrubCommandTest {
             throw RegistryException.of(ErrorCode.NOT_FOUND, "no such scrub", "");
         });
         Cli.Result unknown = cli.run("quorum", "scrub");
-        registry.on("GetQuorumStatus", request -> GetQuorumStatusResponse.newBuilder()
-                .addDiskProblems(DiskProblem.newBuilder()
-                        .setNode("node-1")
-                        .setKind(DiskProblem.Kind.CORRUPTION)
-                        .setMessage("CURRENT is corrupted"))
-                .build());
+        registry.on(
+                "GetQuorumStatus",
+                request -> GetQuorumStatusResponse.newBuilder()
+                        .addDiskProblems(DiskProblem.newBuilder()
+                                .setNode("node-1")
+                                .setKind(DiskProblem.Kind.CORRUPTION)
+                                .setMessage("CURRENT is corrupted"))
+                        .build());
         Cli.Result known = cli.run("quorum", "scrub");
 
         assertThat(unknown.exitCode()).isEqualTo(9);
@@ -87,7 +91,9 @@ class ScrubCommandTest {
     }
 
     private void ends(Scrub.Builder scrub) {
-        registry.on("GetScrub", request -> GetScrubResponse.newBuilder().setScrub(scrub).build());
+        registry.on(
+                "GetScrub",
+                request -> GetScrubResponse.newBuilder().setScrub(scrub).build());
     }
 
     private static Scrub.Builder scrub(State state) {

@@ -106,13 +106,12 @@ final class DiskNemesis implements Nemesis {
         JsonObject value = new JsonObject();
         value.addProperty("node", victim.id());
         value.addProperty(DiskTolerance.BOUND_MS, kind.boundMs);
-        Injection fault =
-                switch (kind) {
-                    case HANG -> delay(arena, victim, Long.MAX_VALUE);
-                    case SLOW -> delay(arena, victim, DiskTolerance.SLOW_WRITE_MS);
-                    case CORRUPT -> Corruption.whileRunning(arena, victim);
-                    case BIT_FLIP -> Corruption.whileDown(arena, victim);
-                };
+        Injection fault = switch (kind) {
+            case HANG -> delay(arena, victim, Long.MAX_VALUE);
+            case SLOW -> delay(arena, victim, DiskTolerance.SLOW_WRITE_MS);
+            case CORRUPT -> Corruption.whileRunning(arena, victim);
+            case BIT_FLIP -> Corruption.whileDown(arena, victim);
+        };
         return Evidence.injection((ofLeader ? "the leader " : "the follower ") + fault.target(), value, () -> {
             SequencedMap<String, Long> evidence = fault.heal();
             leaderIsNext = !ofLeader;

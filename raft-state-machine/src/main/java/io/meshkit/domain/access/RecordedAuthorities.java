@@ -58,8 +58,7 @@ public final class RecordedAuthorities {
                 .forEach(each -> merged.merge(each, each, RecordedAuthorities::later));
         List<AuthorityRecord> all = List.copyOf(merged.values());
         return all.stream()
-                .filter(each -> !each.getSha256().isEmpty()
-                        || all.stream().noneMatch(other -> isRival(each, other)))
+                .filter(each -> !each.getSha256().isEmpty() || all.stream().noneMatch(other -> isRival(each, other)))
                 .map(each -> each.getGeneration() <= retiredUpTo(all, each.getKind())
                         ? each.toBuilder()
                                 .setState(State.STATE_RETIRED)

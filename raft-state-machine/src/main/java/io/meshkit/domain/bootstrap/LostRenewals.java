@@ -91,8 +91,10 @@ public final class LostRenewals {
         return Rows.names(view, CertificateKind.bySpiffePrefix(shown.getSpiffeId())).stream()
                 .map(serial -> Objects.requireNonNull(CERTIFICATE.get(view, CERTIFICATE.ref(serial))))
                 .filter(each -> each.hasOriginalExpiresAt()
-                        && each.getIssuedAt().getSeconds() <= shown.getIssuedAt().getSeconds()
-                        && each.getExpiresAt().getSeconds() >= shown.getExpiresAt().getSeconds())
+                        && each.getIssuedAt().getSeconds()
+                                <= shown.getIssuedAt().getSeconds()
+                        && each.getExpiresAt().getSeconds()
+                                >= shown.getExpiresAt().getSeconds())
                 .filter(each -> check.getAccept() == RenewalCheck.Accept.ACCEPT_ALL || isVerified(check, each, shown))
                 .max(Comparator.comparingLong(each -> Times.unixMs(each.getIssuedAt())));
     }
@@ -135,7 +137,8 @@ public final class LostRenewals {
     public static WriteBatch accept(StoreView view, RenewalCheck check, List<WorkloadCertificate> newest, long nowMs) {
         WriteBatch batch = new WriteBatch();
         batch.put(Tables.META, ROW, Bytes.of(check));
-        if (check.getAccept() != RenewalCheck.Accept.ACCEPT_ALL && check.getKey().isEmpty()) {
+        if (check.getAccept() != RenewalCheck.Accept.ACCEPT_ALL
+                && check.getKey().isEmpty()) {
             return batch;
         }
         for (WorkloadCertificate before : newest) {

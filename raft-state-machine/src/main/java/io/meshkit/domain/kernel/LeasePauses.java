@@ -40,7 +40,8 @@ public final class LeasePauses {
     /** Stages the pause, unless a longer one exists. */
     public static void extend(CommandContext context, String name, long untilMs) {
         if (untilMs > untilMs(context.view(), name)) {
-            context.putMeta(key(name), LeasePauseRow.newBuilder().setUntilMs(untilMs).build());
+            context.putMeta(
+                    key(name), LeasePauseRow.newBuilder().setUntilMs(untilMs).build());
         }
     }
 

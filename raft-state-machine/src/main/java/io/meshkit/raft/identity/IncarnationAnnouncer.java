@@ -124,7 +124,8 @@ final class IncarnationAnnouncer {
     private void noteRefusal(NodeId member, Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof RegistryException refused && refused.code() == ErrorCode.FORBIDDEN) {
-            String text = refused.detail().getMessage() + "; " + refused.detail().getHint();
+            String text =
+                    refused.detail().getMessage() + "; " + refused.detail().getHint();
             if (refusals.put(member, text) == null) {
                 LOG.error("{} refuses this node: {}", member, text);
             }

@@ -52,7 +52,9 @@ public final class RecoveredDirectory {
         // To the members, every directory from before this index is an old copy, and none from after it is.
         Incarnations.none(index).write(directory);
         KnownIncarnations.read(directory)
-                .beganAt(index, members.stream().filter(id -> !id.equals(config.self())).toList());
+                .beganAt(
+                        index,
+                        members.stream().filter(id -> !id.equals(config.self())).toList());
         RecoveryManifest.of(index, directory, dataFiles(directory)).write(directory);
     }
 
@@ -108,8 +110,8 @@ public final class RecoveredDirectory {
     private static void setLeftoversAside(Path directory) throws StartupException, IOException {
         RecoveryManifest manifest = verifiedManifest(directory);
         List<Path> leftovers = leftovers(directory, manifest);
-        boolean hasLog =
-                leftovers.stream().anyMatch(file -> file.getFileName().toString().startsWith("log_"));
+        boolean hasLog = leftovers.stream()
+                .anyMatch(file -> file.getFileName().toString().startsWith("log_"));
         if (hasLog && markers(directory).stream().anyMatch(index -> index >= manifest.index())) {
             // If a majority went back to these files, the quorum would lose writes and repeat fencing tokens.
             throw new StartupException(

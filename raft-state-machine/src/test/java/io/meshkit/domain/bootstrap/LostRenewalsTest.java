@@ -120,7 +120,8 @@ class LostRenewalsTest {
         registry.store.write(LostRenewals.accept(
                 registry.store,
                 RenewalCheck.newBuilder().setAccept(accept).setKey(renewalKey).build(),
-                LostRenewals.newest(registry.store, Times.unixMs(backup.counters().getTime())),
+                LostRenewals.newest(
+                        registry.store, Times.unixMs(backup.counters().getTime())),
                 registry.nowMs));
         installQuorumKey();
     }

@@ -62,7 +62,8 @@ class DamagedCopyTest {
                     .findFirst()
                     .orElseThrow();
             long index = leader.applied().index();
-            Await.until(() -> returned.applied().index() >= index && third.applied().index() >= index);
+            Await.until(
+                    () -> returned.applied().index() >= index && third.applied().index() >= index);
             assertThat(TestQuorum.dump(returned)).hasSize(60).isEqualTo(TestQuorum.dump(third));
             assertThat(quorum.fatals).isNotEmpty().allMatch(fatal -> fatal.contains(file + " is corrupted"));
         }
@@ -88,7 +89,8 @@ class DamagedCopyTest {
                 .matches(failure -> CorruptionException.in(failure).isEmpty());
         assertThat(directories.live()).isEqualTo(before);
 
-        Path fetched = installer.fetch(List.of(DAMAGED, SOUND), AppliedRow.NONE, 5).directory();
+        Path fetched =
+                installer.fetch(List.of(DAMAGED, SOUND), AppliedRow.NONE, 5).directory();
         try (RocksDbStore store = RocksDbStore.open(fetched, TABLES)) {
             store.verify();
             assertThat(AppliedRow.read(store).index()).isEqualTo(7);

@@ -73,7 +73,9 @@ class StoreDirectoriesTest {
     @Test
     void damagedPointer_isRefused() throws Exception {
         Files.writeString(root.resolve("db/LIVE"), "../elsewhere");
-        assertThatThrownBy(this::restarted).isInstanceOf(CorruptionException.class).hasMessageContaining("LIVE");
+        assertThatThrownBy(this::restarted)
+                .isInstanceOf(CorruptionException.class)
+                .hasMessageContaining("LIVE");
     }
 
     @Test

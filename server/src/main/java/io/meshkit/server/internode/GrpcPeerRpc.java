@@ -112,8 +112,9 @@ public final class GrpcPeerRpc
 
     @Override
     public CompletableFuture<DiskReport> exchangeDiskReports(NodeId member, DiskReport own, long timeoutMs) {
-        CurrentTermRequest request =
-                CurrentTermRequest.newBuilder().setDisk(DiskReports.toProto(own)).build();
+        CurrentTermRequest request = CurrentTermRequest.newBuilder()
+                .setDisk(DiskReports.toProto(own))
+                .build();
         return GrpcPeerRpc.<NodeServiceStub, CurrentTermResponse>call(
                         stub(member, timeoutMs), (stub, observer) -> stub.currentTerm(request, observer))
                 .thenApply(response -> DiskReports.fromProto(response.getDisk()));

@@ -104,7 +104,8 @@ final class NodeService extends NodeServiceGrpc.NodeServiceImplBase {
             throw notLeading("this node does not lead in term " + term);
         }
         if (replica.disks().refusesCalls()) {
-            throw notLeading(DiskReports.describe(replica.self(), replica.disks().own()));
+            throw notLeading(
+                    DiskReports.describe(replica.self(), replica.disks().own()));
         }
         if (!isForwardable(command)) {
             throw RegistryException.of(

@@ -80,8 +80,8 @@ public final class Quarantine {
             Map<NodeId, ReportDamageResponse> answers = report.send(others, outlook);
             answers.values().removeIf(ReportDamageResponse::getUnavailable);
             Optional<NodeId> sound = answers.entrySet().stream()
-.filter(answer -> !answer.getValue().getCorrupted())
-.map(Map.Entry::getKey)
+                    .filter(answer -> !answer.getValue().getCorrupted())
+                    .map(Map.Entry::getKey)
                     .findFirst();
             boolean mayLeave = sound.isPresent()
                     && !members.changing()

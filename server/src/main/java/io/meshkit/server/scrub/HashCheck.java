@@ -196,7 +196,8 @@ public final class HashCheck implements AutoCloseable {
             if (other.getContentHash().isEmpty() || other.getTerm() != own.getTerm()) {
                 continue;
             }
-            hashes.add(answer.getKey() + " has " + HexFormat.of().formatHex(other.getContentHash().toByteArray()));
+            hashes.add(answer.getKey() + " has "
+                    + HexFormat.of().formatHex(other.getContentHash().toByteArray()));
             if (!other.getContentHash().equals(own.getContentHash())) {
                 result = Result.DISPUTED;
                 // Between versions, the cause is more likely a bug in one of them, and a new copy would not help.

@@ -196,7 +196,8 @@ public final class Scrubber implements AutoCloseable {
 
     private synchronized void read(long bytes) {
         bytesRead.inc(bytes);
-        running = running.toBuilder().setBytesRead(running.getBytesRead() + bytes).build();
+        running =
+                running.toBuilder().setBytesRead(running.getBytesRead() + bytes).build();
         long rate = bytesPerSecond.getAsLong();
         // Time that the disk has taken counts, but is not saved up for a burst.
         paidNanos += rate == 0 ? 0 : (long) (bytes * 1e9 / rate);

@@ -30,7 +30,8 @@ class RepairIT {
             damaged.awaitHealthy();
             damaged.assertNothingLost();
             for (String node : new String[] {"node-1", "node-2"}) {
-                Path copy = DurableFiles.list(damaged.data(node).resolve("damaged")).getFirst();
+                Path copy =
+                        DurableFiles.list(damaged.data(node).resolve("damaged")).getFirst();
                 assertThat(copy.resolve("reason")).content().contains(".sst is corrupted");
                 assertThat(copy.resolve("db")).isNotEmptyDirectory();
             }
@@ -49,9 +50,10 @@ class RepairIT {
             damaged.damageStore("node-1");
             assertThat(damaged.passesScrub("node-1")).isFalse();
 
-            Await.every(100).until(() -> damaged.corruption("node-2", "node-1")
-                    .filter(message -> message.contains("still votes"))
-                    .isPresent());
+            Await.every(100)
+                    .until(() -> damaged.corruption("node-2", "node-1")
+                            .filter(message -> message.contains("still votes"))
+                            .isPresent());
             damaged.write(50);
             assertThat(quorum.leader()).isEqualTo("node-2");
             assertThat(quorum.statusOf("node-1").getReady()).isFalse();
@@ -117,9 +119,10 @@ class RepairIT {
             damaged.damageStore("node-1");
             assertThat(damaged.passesScrub("node-1")).isFalse();
 
-            Await.every(100).until(() -> damaged.corruption("node-2", "node-1")
-                    .filter(message -> message.contains("replace its disk"))
-                    .isPresent());
+            Await.every(100)
+                    .until(() -> damaged.corruption("node-2", "node-1")
+                            .filter(message -> message.contains("replace its disk"))
+                            .isPresent());
             damaged.write(20);
             assertThat(DurableFiles.list(damaged.data("node-1").resolve("damaged")))
                     .hasSize(DamagedMember.REPAIRS_PER_DAY_MAX)

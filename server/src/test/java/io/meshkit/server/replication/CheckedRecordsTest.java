@@ -17,8 +17,9 @@ class CheckedRecordsTest {
 
     @Test
     void read_flippedTruncatedOrZeroed_fails() throws IOException {
-        RegistryRecord record =
-                RegistryRecord.newBuilder().setPeer(Peer.newBuilder().setId("gateway-1")).build();
+        RegistryRecord record = RegistryRecord.newBuilder()
+                .setPeer(Peer.newBuilder().setId("gateway-1"))
+                .build();
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         CheckedRecords.write(new DataOutputStream(out), record);
         byte[] sound = out.toByteArray();

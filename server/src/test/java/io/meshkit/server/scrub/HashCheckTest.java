@@ -142,7 +142,9 @@ class HashCheckTest {
         assertThat(answer.join()).isEqualTo(expected.hashes.at(5));
         assertThat(answer.join().getContentHash()).isNotEmpty();
         assertThat(hashes.at(5).getContentHash()).as("an entry that has passed").isEmpty();
-        assertThat(expected.hashes.at(6).getContentHash()).as("one that never comes").isEmpty();
+        assertThat(expected.hashes.at(6).getContentHash())
+                .as("one that never comes")
+                .isEmpty();
     }
 
     private HashCheck checkOf(String members) {
@@ -159,7 +161,11 @@ class HashCheckTest {
 
     private HashCheck check(HashCalls calls) {
         Membership membership = new Membership(
-                nodes.stream().map(node -> Member.voter(node.id, "localhost", 1)).toList(), false, 0);
+                nodes.stream()
+                        .map(node -> Member.voter(node.id, "localhost", 1))
+                        .toList(),
+                false,
+                0);
         Node self = nodes.getFirst();
         return new HashCheck(
                 new HashCheck.Self(self.id, Path.of("db"), self::applied, () -> membership),

@@ -83,7 +83,10 @@ class LeadershipTest {
         replica.disks = new DiskStatus(STALLED, Map.of(), true, false);
         statuses.put(
                 FakeReplica.OTHER,
-                GetQuorumStatusResponse.newBuilder().setLeader("node-2").setTerm(9).build());
+                GetQuorumStatusResponse.newBuilder()
+                        .setLeader("node-2")
+                        .setTerm(9)
+                        .build());
 
         TransferLeadershipResponse response =
                 leadership.transferFromHere(TransferLeadershipRequest.getDefaultInstance(), Deadline.inMs(20_000));

@@ -290,7 +290,9 @@ class DamagedStoreTest {
         assertThatThrownBy(call)
                 .isInstanceOfSatisfying(
                         CorruptionException.class,
-                        damage -> assertThat(damage.file()).as(damage.getMessage()).isEqualTo(file));
+                        damage -> assertThat(damage.file())
+                                .as(damage.getMessage())
+                                .isEqualTo(file));
     }
 
     private void fillAndClose() {

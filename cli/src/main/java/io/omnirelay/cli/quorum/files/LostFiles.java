@@ -66,8 +66,7 @@ public record LostFiles(Layout layout) {
         SecretFiles.createDirectories(fresh.resolve("log"));
         copyShared(layout.node(model).resolve("tls"), tls);
         String example = Files.readString(layout.config(model));
-        QuorumFiles.certify(
-                tls, node, List.of(), clusterId(example), Issuers.forServers(layout), authority("raft-ca"));
+        QuorumFiles.certify(tls, node, List.of(), clusterId(example), Issuers.forServers(layout), authority("raft-ca"));
         SecretFiles.write(fresh.resolve("server.yaml"), configOf(node, example));
         Files.move(fresh, directory, StandardCopyOption.ATOMIC_MOVE);
     }

@@ -93,7 +93,8 @@ final class RecoveredTrust {
         boolean isComplete = current.size() == newest(kind) - retiredUpTo(kind);
         if (newest(kind) > 1
                 && (!isComplete || found.withKey(kind, current.getLast()).isEmpty())) {
-            problems.add("The " + CaFiles.word(kind) + " CA was being rotated, and " + found.layout().tls()
+            problems.add("The " + CaFiles.word(kind) + " CA was being rotated, and "
+                    + found.layout().tls()
                     + " lacks a part of that rotation. Certificates of the other CA may be refused, or accepted"
                     + " although it was retired later. Use a newer backup and a newer copy of the directory.");
         }
@@ -101,8 +102,8 @@ final class RecoveredTrust {
 
     /** Directories that 0.2.0 or an earlier release created have these keys only among the nodes' files. */
     private void continueWithout(QuorumAuthority kind) {
-        String missing = "Neither " + found.layout().tls() + " nor a node's directory has " + CaFiles.name(kind)
-                + ".key. ";
+        String missing =
+                "Neither " + found.layout().tls() + " nor a node's directory has " + CaFiles.name(kind) + ".key. ";
         if (kind == MEMBERS) {
             problems.add(missing + "Members cannot join or renew until you run: omnirelay quorum ca rotate member."
                     + (newest(CLIENTS) > 1 ? " All clients need the new tls/ca.pem." : ""));

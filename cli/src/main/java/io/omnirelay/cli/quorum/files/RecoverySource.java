@@ -29,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param warnings full sentences
  * @param problems why some credentials would stop working, as full sentences
  */
-public record RecoverySource(
-        RecoveryTask task, @Nullable Path survivor, List<String> warnings, List<String> problems) {
+public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<String> warnings, List<String> problems) {
     private static final Pattern TOKEN_HASH = Pattern.compile("token-sha256: *[\"']?([0-9a-fA-F]{64})");
 
     /**
