@@ -162,14 +162,14 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
                 if (damage != null) {
                     return;
                 }
-                if (!LogVerifier.isSegment(found.file()) || running == null) {
+                if (!LogVerifier.isInLog(found) || running == null) {
                     damage = found;
                     LOG.error("CORRUPTION: {}. This node stops serving", found.getMessage());
                     repairIfDamaged();
                     return;
                 }
             }
-            // The start removes a damaged segment that the store covers, and finds any other again.
+            // Closing flushes the store. The start removes damage that the store covers, and finds any other again.
             restart("CORRUPTION: " + found.getMessage());
         }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.UUID;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * lost, so the start is refused.
  */
 public final class LogFiles {
+    /** The name of the directory in which Ratis keeps the files. */
+    static final String DIRECTORY = "current";
+
     private static final Logger LOG = LoggerFactory.getLogger(LogFiles.class);
 
     private final Path directory;
@@ -55,7 +59,13 @@ public final class LogFiles {
 
     /** Where Ratis keeps the log, the vote and the members. */
     public static Path directory(ReplicaConfig config) {
-        return config.raftDirectory().resolve(config.clusterId().toString()).resolve("current");
+        return directory(config.directory(), config.clusterId());
+    }
+
+    public static Path directory(Path dataDirectory, UUID clusterId) {
+        return ReplicaConfig.raftDirectory(dataDirectory)
+                .resolve(clusterId.toString())
+                .resolve(DIRECTORY);
     }
 
     /** Receives entries of the log. */
@@ -95,7 +105,7 @@ public final class LogFiles {
         }
         verifyOlderFiles();
         long first = files.getFirst().first();
-        long last = lastIndex(files.getLast(), newest);
+        long last = newest.next() - 1;
         if (first > applied.index() + 1) {
             throw StartupException.corrupted(
                     store,
@@ -139,7 +149,7 @@ public final class LogFiles {
         for (int i = files.size() - 2; i >= 0; i--) {
             SegmentFile file = files.get(i);
             long next = files.get(i + 1).first();
-            long last = file.isOpen() ? lastIndex(file, SegmentEntries.read(file)) : file.lastIndex();
+            long last = file.isOpen() ? SegmentEntries.read(file).next() - 1 : file.lastIndex();
             if (last == next - 1 && last >= file.first()) {
                 if (file.isOpen()) {
                     files.set(i, rename(file, last));
@@ -161,7 +171,7 @@ public final class LogFiles {
     /** Makes the log end with a complete entry. False if it was damaged, covered by the store and so removed. */
     private boolean repairEnd(SegmentEntries entries) throws StartupException, IOException {
         SegmentFile file = files.getLast();
-        long whole = lastIndex(file, entries);
+        long whole = entries.next() - 1;
         // The last index that the file is known to have held.
         long end = file.isOpen() ? entries.hasRest() ? entries.highestInRest().orElse(whole) : whole : file.lastIndex();
         if (whole < end && end <= applied.index()) {
@@ -186,7 +196,7 @@ public final class LogFiles {
         for (int i = files.size() - 2; i >= 0; i--) {
             SegmentFile file = files.get(i);
             SegmentEntries entries = SegmentEntries.read(file);
-            if (!entries.reaches(file.lastIndex()) && file.lastIndex() <= applied.index()) {
+            if (entries.next() <= file.lastIndex() && file.lastIndex() <= applied.index()) {
                 LOG.warn(
                         "CORRUPTION: {} is damaged at byte {}. Removing the Raft log up to index {}, which the store"
                                 + " covers. Check this disk",
@@ -210,7 +220,7 @@ public final class LogFiles {
     }
 
     private static void requireWhole(SegmentFile file, SegmentEntries entries, long end) throws StartupException {
-        long whole = lastIndex(file, entries);
+        long whole = entries.next() - 1;
         if (whole < end) {
             throw StartupException.corrupted(
                     file.path(),
@@ -226,12 +236,7 @@ public final class LogFiles {
                         + " It is incomplete, so it was never acknowledged",
                 file.path(),
                 entries.end(),
-                lastIndex(file, entries));
-    }
-
-    private static long lastIndex(SegmentFile file, SegmentEntries entries) {
-        LogPosition last = entries.last();
-        return last == null ? file.first() - 1 : last.index();
+                entries.next() - 1);
     }
 
     private void removeAll(String why) throws IOException {

@@ -4,7 +4,6 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.OptionalInt;
 import java.util.function.LongConsumer;
 
@@ -30,9 +29,9 @@ public final class LogVerifier {
         }
     }
 
-    /** Whether the path names a file of a Raft log. */
-    public static boolean isSegment(Path path) {
-        return SegmentFile.of(path).isPresent();
+    /** Whether the damage is in the Raft log, and not in the store or another file. */
+    public static boolean isInLog(CorruptionException damage) {
+        return SegmentFile.of(damage.file()).isPresent() || damage.file().endsWith(LogFiles.DIRECTORY);
     }
 
     private static OptionalInt damage(SegmentFile file, LongConsumer bytesRead) throws IOException {
@@ -46,7 +45,7 @@ public final class LogVerifier {
         // Ratis truncates a closed file between two entries before it renames the file.
         boolean isDamaged = file.isOpen()
                 ? entries.hasRest() && entries.highestInRest().isPresent()
-                : !entries.reaches(file.lastIndex()) && (entries.last() == null || !entries.endsExactly());
+                : entries.next() <= file.lastIndex() && (entries.last() == null || !entries.endsExactly());
         OptionalInt offset = isDamaged ? OptionalInt.of(entries.end()) : OptionalInt.empty();
         bytesRead.accept(entries.end());
         return offset;

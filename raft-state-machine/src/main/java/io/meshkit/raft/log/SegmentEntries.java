@@ -47,12 +47,12 @@ final class SegmentEntries {
     }
 
     private void read(long first, long lastMax) {
+        next = first;
         int header = SegmentedRaftLogFormat.getHeaderLength();
         if (bytes.length < header || SegmentedRaftLogFormat.matchHeader(bytes, 0, header) < header) {
             return;
         }
         end = header;
-        next = first;
         for (long index = first; index <= lastMax; index++) {
             Frame frame = frameAt(end);
             if (frame == null || frame.position.index() != index) {
@@ -73,9 +73,9 @@ final class SegmentEntries {
         return last;
     }
 
-    /** Whether all entries up to the index are complete. */
-    boolean reaches(long index) {
-        return last != null && last.index() >= index;
+    /** The index after the last complete entry. */
+    long next() {
+        return next;
     }
 
     /** The offset after the last complete entry; 0 if even the header is incomplete. */

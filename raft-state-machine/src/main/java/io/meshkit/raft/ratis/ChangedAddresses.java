@@ -1,6 +1,7 @@
 package io.meshkit.raft.ratis;
 
 import io.meshkit.raft.Member;
+import io.meshkit.raft.log.LogFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,7 +20,7 @@ public final class ChangedAddresses {
 
     /** Compares with a data directory, which may be in use. The result is empty if it stores no members yet. */
     public static List<String> in(Path dataDirectory, UUID clusterId, List<Member> configured) throws IOException {
-        return ConfigurationRow.inFile(RatisSettings.directory(dataDirectory, clusterId))
+        return ConfigurationRow.inFile(LogFiles.directory(dataDirectory, clusterId))
                 .map(entry -> RatisPeers.membership(LogProtoUtils.toRaftConfiguration(entry)))
                 .map(stored -> describe(configured, stored.members()))
                 .orElse(List.of());

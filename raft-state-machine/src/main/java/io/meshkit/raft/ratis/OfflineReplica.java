@@ -80,7 +80,7 @@ public final class OfflineReplica implements AutoCloseable {
         ReplicaConfig original = config(DataDirectory.memberOf(survivor, clusterId), clusterId, survivor);
         RecoveredDirectory.requireUnmixed(survivor);
         Path storeSource = new StoreDirectories(original.storeDirectory()).requireLive();
-        Path logSource = RatisSettings.directory(original);
+        Path logSource = LogFiles.directory(original);
         Path store = copy(storeSource, scratch.resolve("store"));
         Path log = copy(logSource, scratch.resolve("log"));
         OfflineReplica replica = null;

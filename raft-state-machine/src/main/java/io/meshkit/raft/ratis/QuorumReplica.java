@@ -22,6 +22,7 @@ import io.meshkit.raft.election.PortProbe;
 import io.meshkit.raft.health.DiskReport;
 import io.meshkit.raft.health.DiskStatus;
 import io.meshkit.raft.link.FollowerLink;
+import io.meshkit.raft.log.LogFiles;
 import io.meshkit.raft.reads.ReadBarrier;
 import io.meshkit.raft.writes.Proposer;
 import io.meshkit.storage.CorruptionException;
@@ -93,7 +94,7 @@ public final class QuorumReplica implements RatisReplica {
                 core.executor());
         this.leaderWatch = config.earlyElection() ? watchLeader(probe) : null;
         LogHold hold = new LogHold(division, core.spreader(), config.snapshots().logEntriesHeldMax());
-        LogPurge purge = new LogPurge(division.getRaftLog(), RatisSettings.directory(config), config.snapshots());
+        LogPurge purge = new LogPurge(division.getRaftLog(), LogFiles.directory(config), config.snapshots());
         core.stateMachine().attach(hold::coverable, purge::upTo, this::membership);
         core.standing().gate().attach(leadership::voters);
         LongConsumer announcer = core.standing()

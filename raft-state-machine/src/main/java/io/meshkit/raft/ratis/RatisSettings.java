@@ -9,7 +9,6 @@ import io.meshkit.raft.identity.DataDirectory;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.RaftConfigKeys;
 import org.apache.ratis.conf.RaftProperties;
@@ -111,17 +110,6 @@ final class RatisSettings {
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         // We transfer snapshots ourselves, as checkpoints of the live store.
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
-    }
-
-    /** Where Ratis keeps the log, the vote and the members. */
-    static Path directory(ReplicaConfig config) {
-        return directory(config.directory(), config.clusterId());
-    }
-
-    static Path directory(Path dataDirectory, UUID clusterId) {
-        return ReplicaConfig.raftDirectory(dataDirectory)
-                .resolve(clusterId.toString())
-                .resolve("current");
     }
 
     private static void snapshots(RaftProperties properties) {

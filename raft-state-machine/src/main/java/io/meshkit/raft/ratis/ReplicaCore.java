@@ -105,7 +105,7 @@ record ReplicaCore(
         }
         data.holds(parts.state().featureLevel(store));
         LogPosition applied = AppliedRow.read(store);
-        Path ratis = RatisSettings.directory(config);
+        Path ratis = LogFiles.directory(config);
         LogFiles.repair(ratis, directories.live(), applied);
         ConfigurationRow.restore(store, applied, ratis);
 

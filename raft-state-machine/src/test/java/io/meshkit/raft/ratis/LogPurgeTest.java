@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.meshkit.raft.NodeId;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.SnapshotPolicy;
+import io.meshkit.raft.log.LogFiles;
 import io.meshkit.testing.Await;
 import java.io.File;
 import java.io.IOException;
@@ -88,7 +89,7 @@ class LogPurgeTest {
 
     private static long logBytes(TestQuorum quorum, NodeId node) {
         try {
-            File[] files = RatisSettings.directory(quorum.config(node)).toFile().listFiles();
+            File[] files = LogFiles.directory(quorum.config(node)).toFile().listFiles();
             return Stream.of(files)
                     .filter(file -> file.getName().startsWith("log_"))
                     .mapToLong(File::length)

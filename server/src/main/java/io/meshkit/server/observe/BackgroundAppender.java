@@ -60,14 +60,14 @@ final class BackgroundAppender extends UnsynchronizedAppenderBase<ILoggingEvent>
             behind = false;
             long count = dropped.getAndSet(0);
             if (count > 0) {
-                target.doAppend(droppedLines(count));
+                target.doAppend(droppedLines(count, event.getInstant()));
             }
         }
     }
 
-    private static ILoggingEvent droppedLines(long count) {
+    private static ILoggingEvent droppedLines(long count, Instant time) {
         LoggingEvent event = new LoggingEvent();
-        event.setInstant(Instant.now());
+        event.setInstant(time);
         event.setLoggerName(BackgroundAppender.class.getName());
         event.setLevel(Level.WARN);
         event.setMDCPropertyMap(Map.of());

@@ -3,6 +3,7 @@ package io.meshkit.server.scrub;
 import io.meshkit.raft.LostData;
 import io.meshkit.raft.RatisReplica;
 import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.log.LogCoverage;
 import io.meshkit.raft.log.LogVerifier;
 import io.meshkit.storage.DurableFiles;
 import java.io.IOException;
@@ -23,6 +24,7 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
         LostData.verifyFiles(config);
         replica.verifyStore(bytesRead);
         LogVerifier.verify(config, bytesRead);
+        LogCoverage.verify(config, replica::status);
     }
 
     @Override

@@ -108,6 +108,23 @@ class RepairIT {
 
     @Test
     @Tag("nightly")
+    void logThatIsDeletedUnderARunningMember_isFoundByAScrub() throws Exception {
+        try (DamagedQuorum damaged = new DamagedQuorum(directory)) {
+            damaged.write(100);
+            for (Path file : damaged.files("node-1")) {
+                if (file.getFileName().toString().matches("log_\\d+-\\d+")) {
+                    Files.delete(file);
+                }
+            }
+            assertThat(damaged.passesScrub("node-1")).isFalse();
+
+            damaged.awaitHealthy();
+            damaged.assertNothingLost();
+        }
+    }
+
+    @Test
+    @Tag("nightly")
     void memberWhoseDiskKeepsFailing_staysDownUntilItsDirectoryIsEmptied() throws Exception {
         try (DamagedQuorum damaged = new DamagedQuorum(directory)) {
             damaged.write(50);

@@ -1,0 +1,59 @@
+package io.meshkit.raft.log;
+
+import io.meshkit.raft.ReplicaConfig;
+import io.meshkit.raft.ReplicaStatus;
+import io.meshkit.storage.CorruptionException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/** Notices that files of a running member's Raft log were deleted or truncated, which no checksum shows. */
+public final class LogCoverage {
+
+    /** Ratis removes the log a moment before the store that replaces it is installed. */
+    private static final long RECHECK_MS = 3_000;
+
+    private LogCoverage() {}
+
+    /** @throws CorruptionException if the log lacks an entry that the member has applied but not flushed */
+    public static void verify(ReplicaConfig config, Supplier<ReplicaStatus> status) throws IOException {
+        Path directory = LogFiles.directory(config);
+        OptionalLong missing = firstMissing(directory, status);
+        if (missing.isEmpty()) {
+            return;
+        }
+        try {
+            Thread.sleep(RECHECK_MS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the check of the log was interrupted");
+        }
+        if (missing.equals(firstMissing(directory, status))) {
+            throw new CorruptionException(directory, "the files of the Raft log lack entry " + missing.getAsLong());
+        }
+    }
+
+    private static OptionalLong firstMissing(Path directory, Supplier<ReplicaStatus> status) throws IOException {
+        ReplicaStatus before = status.get();
+        long needed = Math.min(before.appliedIndex(), before.logEndIndex());
+        List<SegmentFile> files = SegmentFile.list(directory);
+        // Read after the listing, because a snapshot allows a purge.
+        long next = status.get().snapshotIndex() + 1;
+        for (SegmentFile file : files) {
+            if (file.first() <= next) {
+                try {
+                    next = Math.max(
+                            next, file.isOpen() ? SegmentEntries.read(file).next() : file.lastIndex() + 1);
+                } catch (NoSuchFileException e) {
+                    // Ratis has closed the file meanwhile, so it was there.
+                    return OptionalLong.empty();
+                }
+            }
+        }
+        return next <= needed ? OptionalLong.of(next) : OptionalLong.empty();
+    }
+}
