@@ -166,7 +166,8 @@ public final class RecoveryTool {
         if (check.getAccept() != RenewalCheck.Accept.ACCEPT_UNSPECIFIED) {
             check.setKey(renewalKey);
         }
-        List<WorkloadCertificate> newest = LostRenewals.newest(view, sourceTimeMs);
+        // The source's clock may have been ahead.
+        List<WorkloadCertificate> newest = LostRenewals.newest(view, Math.min(sourceTimeMs, clock.millis()));
         replica.write(LostRenewals.accept(view, check.build(), newest, clock.millis()));
         report.addAllAuthorities(authorities)
                 .setHasRenewalKey(!renewalKey.isEmpty())

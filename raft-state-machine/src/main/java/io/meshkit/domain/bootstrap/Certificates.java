@@ -8,6 +8,7 @@ import com.google.protobuf.Timestamp;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.CertificateKind;
@@ -89,7 +90,7 @@ final class Certificates {
         Expired.sweep(
                 context,
                 RowKeys.CERTIFICATES_BY_EXPIRY,
-                context.timeMs() - DomainLimits.CERTIFICATE_KEPT_MS,
+                LogTime.settledMs(context) - DomainLimits.CERTIFICATE_KEPT_MS,
                 CERTIFICATE,
                 CERTIFICATE::ref);
     }

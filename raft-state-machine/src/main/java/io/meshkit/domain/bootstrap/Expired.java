@@ -34,6 +34,21 @@ final class Expired {
         }
     }
 
+    /** The earliest expiry in the index; {@code Long.MAX_VALUE} if it is empty. */
+    static long earliestMs(StoreView view, int tag) {
+        try (Cursor cursor = view.scan(
+                Tables.INDEX,
+                new KeyWriter().tag(tag).toBytes(),
+                new KeyWriter().tag(tag + 1).toBytes())) {
+            if (!cursor.next()) {
+                return Long.MAX_VALUE;
+            }
+            KeyReader key = new KeyReader(cursor.key());
+            key.tag();
+            return key.number();
+        }
+    }
+
     private static List<String> due(StoreView view, int tag, long beforeMs) {
         List<String> names = new ArrayList<>();
         byte[] from = new KeyWriter().tag(tag).toBytes();

@@ -8,6 +8,7 @@ import io.meshkit.domain.access.TokenBatches;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
+import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.kernel.Reply;
 import io.meshkit.domain.records.JoinTokenKind;
@@ -65,7 +66,7 @@ final class IssueJoinTokenHandler implements CommandHandler<IssueJoinTokenReques
         Expired.sweep(
                 context,
                 RowKeys.JOIN_TOKENS_BY_EXPIRY,
-                context.timeMs() - DomainLimits.JOIN_TOKEN_KEPT_MS,
+                LogTime.settledMs(context) - DomainLimits.JOIN_TOKEN_KEPT_MS,
                 JOIN_TOKEN,
                 JOIN_TOKEN::ref);
         return token.decide(context, request);

@@ -3,6 +3,8 @@ package io.meshkit.domain.bootstrap;
 import static io.meshkit.domain.records.RevocationKind.REVOCATION;
 
 import io.meshkit.domain.kernel.CommandContext;
+import io.meshkit.domain.kernel.FeatureLevel;
+import io.meshkit.domain.kernel.LogTime;
 import io.meshkit.domain.kernel.RecordRef;
 import io.meshkit.domain.rows.RowKeys;
 import io.meshkit.domain.validation.DomainLimits;
@@ -35,11 +37,11 @@ final class Revocations {
 
     /** Removes some revocations whose certificates have all expired. */
     static void sweep(CommandContext context) {
-        Expired.sweep(
-                context,
-                RowKeys.REVOCATIONS_BY_EXPIRY,
-                context.timeMs() - DomainLimits.CERTIFICATE_KEPT_MS,
-                REVOCATION,
-                REVOCATION::ref);
+        long beforeMs = LogTime.settledMs(context) - DomainLimits.CERTIFICATE_KEPT_MS;
+        if (context.featureLevel() >= FeatureLevel.DEADLINES) {
+            // A certificate that outlived its revocation would be valid again if log time were moved back.
+            beforeMs = Math.min(beforeMs, Expired.earliestMs(context.view(), RowKeys.CERTIFICATES_BY_EXPIRY));
+        }
+        Expired.sweep(context, RowKeys.REVOCATIONS_BY_EXPIRY, beforeMs, REVOCATION, REVOCATION::ref);
     }
 }

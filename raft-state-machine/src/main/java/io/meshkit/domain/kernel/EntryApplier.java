@@ -100,7 +100,7 @@ public final class EntryApplier {
         this.isResumed = commands > 0;
         this.room = new EntryBudget(!isResumed);
         if (!isResumed) {
-            this.counters.timeMs = Math.max(leaderTimeMs, counters.timeMs);
+            LogTime.advance(counters, leaderTimeMs);
         }
         this.term = term;
         this.index = index;

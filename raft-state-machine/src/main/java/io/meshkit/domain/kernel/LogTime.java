@@ -2,6 +2,7 @@ package io.meshkit.domain.kernel;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Timestamp;
+import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.AuditEntry;
 import io.meshkit.v1.LogTimeRewind;
@@ -14,7 +15,35 @@ public final class LogTime {
     /** Sorts before the key of every record. */
     static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[] {0});
 
+    /** A smaller step cannot make a valid record old enough to be removed. */
+    private static final long STEP_MS_MIN = DomainLimits.CERTIFICATE_KEPT_MS;
+
+    /** How long an operator has to notice that a step was wrong. */
+    private static final long SETTLE_MS = 86_400_000;
+
     private LogTime() {}
+
+    /** Moves log time to the leader's time, unless that is earlier, and remembers a large step. */
+    static void advance(StateCounters counters, long leaderTimeMs) {
+        long fromMs = counters.timeMs;
+        counters.timeMs = Math.max(leaderTimeMs, fromMs);
+        long stepMs = counters.timeMs - fromMs;
+        if (counters.featureLevel >= FeatureLevel.DEADLINES
+                && fromMs > 0
+                && stepMs > Math.max(STEP_MS_MIN, unsettledMs(counters))) {
+            counters.stepFromMs = fromMs;
+            counters.stepToMs = counters.timeMs;
+        }
+    }
+
+    /** Log time without the largest recent step forward. Removals use it, because a rewind cannot undo them. */
+    public static long settledMs(CommandContext context) {
+        return context.timeMs() - unsettledMs(context.counters());
+    }
+
+    private static long unsettledMs(StateCounters counters) {
+        return counters.timeMs - counters.stepToMs < SETTLE_MS ? counters.stepToMs - counters.stepFromMs : 0;
+    }
 
     /** Sets log time to an earlier time, and records that in the audit history. A later time changes nothing. */
     public static void rewind(CommandContext context, long timeMs) {
@@ -28,6 +57,8 @@ public final class LogTime {
             rewind.setFromMs(counters.timeMs);
             counters.raisedAtMs = Math.min(timeMs, FencingFloor.raisedAtMs(counters.raisedAtMs, counters.epochBase));
             counters.deadlinesFromKey = FIRST_KEY;
+            counters.stepFromMs = 0;
+            counters.stepToMs = 0;
         }
         counters.timeMs = timeMs;
         // New outcomes expire before the place where the last sweep has stopped.

@@ -70,6 +70,11 @@ final class StateCounters {
 
     long raisedAtMs;
 
+    /** See {@link LogTime#settledMs}. */
+    long stepFromMs;
+
+    long stepToMs;
+
     /** Empty unless records may be dated later than log time. */
     ByteString deadlinesFromKey;
 
@@ -102,6 +107,8 @@ final class StateCounters {
         journalGaps = row.getJournalGapsList();
         rewinds = row.getRewindsList();
         raisedAtMs = row.getRaisedAtMs();
+        stepFromMs = row.getStepFromMs();
+        stepToMs = row.getStepToMs();
         deadlinesFromKey = row.getDeadlinesFromKey();
         counts = new TreeMap<>();
         for (StateRow.RecordCount count : row.getCountsList()) {
@@ -135,6 +142,8 @@ final class StateCounters {
         journalGaps = other.journalGaps;
         rewinds = other.rewinds;
         raisedAtMs = other.raisedAtMs;
+        stepFromMs = other.stepFromMs;
+        stepToMs = other.stepToMs;
         deadlinesFromKey = other.deadlinesFromKey;
         counts = other.counts;
     }
@@ -245,6 +254,8 @@ final class StateCounters {
                 .addAllJournalGaps(journalGaps)
                 .addAllRewinds(rewinds)
                 .setRaisedAtMs(raisedAtMs)
+                .setStepFromMs(stepFromMs)
+                .setStepToMs(stepToMs)
                 .setDeadlinesFromKey(deadlinesFromKey);
         for (Map.Entry<String, Long> count : counts.entrySet()) {
             row.addCountsBuilder().setKind(count.getKey()).setRecords(count.getValue());

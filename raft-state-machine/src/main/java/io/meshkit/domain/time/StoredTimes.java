@@ -56,6 +56,8 @@ final class StoredTimes {
                 "OutcomeAccountRow.charges",
                 "StateRow.raised_at_ms",
                 "StateRow.rewinds",
+                "StateRow.step_from_ms",
+                "StateRow.step_to_ms",
                 "StateRow.time_ms");
         // These are signed into certificates, or are compared with dates that are.
         declare(

@@ -9,8 +9,12 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.Commands;
 import io.meshkit.domain.Registry;
+import io.meshkit.domain.StateMeta;
 import io.meshkit.domain.access.AccessResolver;
 import io.meshkit.domain.kernel.Caller;
+import io.meshkit.domain.kernel.RecordKind;
+import io.meshkit.domain.records.CertificateKind;
+import io.meshkit.domain.records.JoinTokenKind;
 import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.domain.validation.Times;
 import io.meshkit.v1.Binding;
@@ -30,6 +34,7 @@ import io.meshkit.v1.Revocation;
 import io.meshkit.v1.RevokeCertificatesRequest;
 import io.meshkit.v1.RevokeCertificatesResponse;
 import io.meshkit.v1.RevokeJoinTokenBatchRequest;
+import io.meshkit.v1.StateRow;
 import io.meshkit.v1.WorkloadCertificate;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -364,6 +369,39 @@ class RevokeCertificatesTest {
 
         assertThat(kept(old)).isZero();
         assertThat(kept(next)).isEqualTo(1);
+    }
+
+    @Test
+    void stepForward_removesNothingForADay_andNoRevocationBeforeItsCertificate() {
+        registry.atNewestLevel();
+        ok(issue("j", "").build());
+        for (int i = 0; i < DomainLimits.BOOTSTRAP_SWEEP; i++) {
+            joined("j", GATEWAYS + "gw-" + i);
+        }
+        registry.nowMs += 1_000;
+        WorkloadCertificate stolen = joined("j", GATEWAYS + "stolen");
+        ok(serial(stolen));
+        long before = stored(CertificateKind.CERTIFICATE);
+
+        registry.nowMs += 40 * DAY_MS;
+        ok(issue("later", "").setTtl(Times.duration(10 * DAY_MS)).build());
+        ok(serial(joined("later", GATEWAYS + "gw-a")));
+        assertThat(stored(CertificateKind.CERTIFICATE)).isEqualTo(before + 1);
+        assertThat(stored(JoinTokenKind.JOIN_TOKEN)).isEqualTo(2);
+
+        registry.nowMs += DAY_MS;
+        ok(serial(joined("later", GATEWAYS + "gw-b")));
+        assertThat(stored(CertificateKind.CERTIFICATE)).isEqualTo(before + 2 - DomainLimits.BOOTSTRAP_SWEEP);
+        assertThat(kept(stolen)).isEqualTo(1);
+        ok(serial(joined("later", GATEWAYS + "gw-c")));
+        assertThat(kept(stolen)).isZero();
+    }
+
+    private long stored(RecordKind<?> kind) {
+        return StateMeta.row(registry.store).getCountsList().stream()
+                .filter(count -> count.getKind().equals(kind.name()))
+                .mapToLong(StateRow.RecordCount::getRecords)
+                .sum();
     }
 
     @Test
