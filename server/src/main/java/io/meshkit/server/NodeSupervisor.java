@@ -12,6 +12,7 @@ import io.meshkit.server.lifecycle.ServerHook;
 import io.meshkit.server.lifecycle.StartSequence;
 import io.meshkit.server.reload.LiveConfig;
 import io.meshkit.server.reload.Reloader;
+import io.meshkit.server.scrub.MemberData;
 import io.meshkit.storage.CorruptionException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -185,6 +186,7 @@ final class NodeSupervisor implements AutoCloseable, LivenessReporter.Patient {
 
         private void repair(RegistryNode damaged, CorruptionException found) {
             try {
+                MemberData.forgetLastScrub(live.get().dataDirectory());
                 if (!leaving.isDone()) {
                     damaged.quarantine(found);
                 }

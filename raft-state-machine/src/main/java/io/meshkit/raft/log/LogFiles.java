@@ -232,8 +232,8 @@ public final class LogFiles {
 
     private static void warnOfCut(SegmentFile file, SegmentEntries entries) {
         LOG.warn(
-                "truncating {} at byte {}, after index {}: an entry was being written there when this member went down."
-                        + " It is incomplete, so it was never acknowledged",
+                "truncating {} at byte {}, after index {}: the entry there is incomplete, as it is if the member went"
+                        + " down while writing it",
                 file.path(),
                 entries.end(),
                 entries.next() - 1);

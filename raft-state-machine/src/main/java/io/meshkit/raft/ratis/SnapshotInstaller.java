@@ -8,12 +8,16 @@ import io.meshkit.raft.NodeId;
 import io.meshkit.raft.PeerRpc;
 import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StoreOpener;
+import io.meshkit.storage.CorruptionException;
 import io.meshkit.storage.DurableFiles;
 import io.meshkit.storage.OrderedStore;
 import io.meshkit.storage.Table;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,11 +33,20 @@ import org.slf4j.LoggerFactory;
 final class SnapshotInstaller {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotInstaller.class);
 
+    private static final long PAUSE_MS_MIN = 250;
+    private static final long PAUSE_MS_MAX = 10_000;
+
     private final StoreDirectories directories;
     private final StoreOpener opener;
     private final List<Table> tables;
     private final PeerRpc peers;
     private volatile boolean fetching;
+
+    /** The members whose checkpoints arrived intact but were damaged on this disk, since the last one that was not. */
+    private final Set<NodeId> damagedFrom = new HashSet<>();
+
+    /** The pause before the next attempt. Ratis would ask again at once. */
+    private long pauseMs;
 
     SnapshotInstaller(StoreDirectories directories, StoreOpener opener, List<Table> tables, PeerRpc peers) {
         this.directories = directories;
@@ -56,20 +69,29 @@ final class SnapshotInstaller {
      * @param applied    this member's position; the fetched state must be beyond it
      * @param indexFirst first entry that the leader's log still has; the fetched state must reach up to it
      * @throws IOException if none of them has; nothing has changed then
+     * @throws CorruptionException if the checkpoints of two members were damaged, which points to this member's disk
      */
     Fetched fetch(List<NodeId> sources, LogPosition applied, long indexFirst) throws IOException {
         fetching = true;
         try {
+            pause();
             for (NodeId from : sources) {
                 Path download = directories.newFetch();
                 LogPosition position;
                 try {
                     position = download(from, download, applied, indexFirst);
                 } catch (IOException e) {
-                    LOG.warn("{} has sent no usable checkpoint: {}", from, e.toString());
+                    LOG.warn("the checkpoint of {} cannot be used: {}", from, e.toString());
                     DurableFiles.deleteTree(download);
+                    if (damagedFrom.size() > 1) {
+                        throw new CorruptionException(
+                                DurableFiles.parentOf(download),
+                                "the checkpoints of " + damagedFrom + " were both damaged once they were stored here");
+                    }
                     continue;
                 }
+                pauseMs = 0;
+                damagedFrom.clear();
                 Path former = directories.live();
                 return new Fetched(directories.adopt(download), former, position);
             }
@@ -77,6 +99,16 @@ final class SnapshotInstaller {
         } finally {
             fetching = false;
         }
+    }
+
+    private void pause() throws InterruptedIOException {
+        try {
+            Thread.sleep(pauseMs);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted before fetching a checkpoint");
+        }
+        pauseMs = Math.clamp(2 * pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX);
     }
 
     /** The leader, and then the other members. A member that is joining knows them only from its configuration. */
@@ -99,7 +131,7 @@ final class SnapshotInstaller {
                 applied,
                 indexFirst);
         peers.fetchCheckpoint(from, download);
-        LogPosition position = verify(download);
+        LogPosition position = verify(from, download);
         if (position.index() < indexFirst - 1 || position.index() <= applied.index()) {
             throw new IOException("the checkpoint of " + from + " is at " + position + ", but one from "
                     + Math.max(indexFirst - 1, applied.index() + 1) + " on is needed");
@@ -114,13 +146,16 @@ final class SnapshotInstaller {
     }
 
     /** The hashes of the transfer prove only that the files are as the sender read them. */
-    private LogPosition verify(Path directory) throws IOException {
+    private LogPosition verify(NodeId from, Path directory) throws IOException {
         try (OrderedStore store = opener.open(directory, tables)) {
             store.verify(bytes -> {});
             return AppliedRow.read(store);
         } catch (RuntimeException e) {
+            if (CorruptionException.in(e).isPresent()) {
+                damagedFrom.add(from);
+            }
             // Without the cause: a CorruptionException would count as damage to this member's own data.
-            throw new IOException("the fetched checkpoint cannot be used: " + e.getMessage());
+            throw new IOException(e.getMessage());
         }
     }
 }

@@ -70,7 +70,7 @@ class DamagedCopyTest {
     }
 
     @Test
-    void senderDoesNotVerify_theReceiverDoes_andDoesNotBlameItself() throws Exception {
+    void senderDoesNotVerify_theReceiverDoes_andBlamesItselfOnlyAfterTwoSenders() throws Exception {
         for (NodeId member : List.of(DAMAGED, SOUND)) {
             try (RocksDbStore store = RocksDbStore.open(root.resolve("store-" + member), TABLES)) {
                 WriteBatch batch = rows();
@@ -95,6 +95,11 @@ class DamagedCopyTest {
             store.verify();
             assertThat(AppliedRow.read(store).index()).isEqualTo(7);
         }
+
+        // If every checkpoint is damaged once it is here, this disk is the likelier cause.
+        damage(root.resolve(SOUND.value()));
+        assertThatThrownBy(() -> installer.fetch(List.of(DAMAGED, SOUND), AppliedRow.NONE, 5))
+                .isInstanceOf(CorruptionException.class);
     }
 
     @Test

@@ -74,6 +74,10 @@ public final class Quarantine {
                     .map(Member::id)
                     .filter(id -> !id.equals(replica.self()))
                     .toList();
+            if (replica.absentSince().isPresent() || !members.contains(replica.self())) {
+                // It has no vote that anybody could need.
+                return;
+            }
             problems.report(report.problem(outlook));
             // Announced before the others are asked, so that two members never rely on each other and both stop.
             isLeaving = true;
@@ -105,7 +109,7 @@ public final class Quarantine {
 
     private static String outlook(List<NodeId> others, Optional<NodeId> sound) {
         if (others.isEmpty()) {
-            return "The member refuses calls, and no other member has its data. Check its disk, and recover from a"
+            return "The member refuses calls, and no other member has its data. Stop it, check its disk, and recover from a"
                     + " backup with omnirelay quorum recover";
         }
         return "The member refuses calls, but still votes because the others need it for a majority. "

@@ -18,6 +18,7 @@ import org.slf4j.LoggerFactory;
 /** The data directory of a running member. Its file {@code last-scrub} holds the time when the last scrub passed. */
 public record MemberData(RatisReplica replica, ReplicaConfig config) implements Scrubber.Data {
     private static final Logger LOG = LoggerFactory.getLogger(MemberData.class);
+    private static final String FILE = "last-scrub";
 
     @Override
     public void verify(LongConsumer bytesRead) throws IOException {
@@ -46,7 +47,16 @@ public record MemberData(RatisReplica replica, ReplicaConfig config) implements 
         }
     }
 
+    /** Makes the member scrub soon after its next start, so that a restart does not hide damage that it has found. */
+    public static void forgetLastScrub(Path dataDirectory) {
+        try {
+            Files.deleteIfExists(dataDirectory.resolve(FILE));
+        } catch (IOException e) {
+            LOG.warn("cannot delete the time of the last scrub in {}", dataDirectory, e);
+        }
+    }
+
     private Path file() {
-        return config.directory().resolve("last-scrub");
+        return config.directory().resolve(FILE);
     }
 }
