@@ -201,7 +201,17 @@ public final class RecoveredFiles {
         Deque<Map.Entry<Path, Path>> moved = new ArrayDeque<>();
         try {
             for (Path file : former) {
-                move(file, aside.resolve(layout.directory().relativize(file)), moved);
+                Path name = layout.directory().relativize(file);
+                if (Files.isRegularFile(file)
+                        && Files.isRegularFile(staged.directory().resolve(name))) {
+                    // It stays until it is replaced, so that a recovery that is killed here can be repeated.
+                    SecretFiles.createDirectories(Layout.directoryOf(aside.resolve(name)));
+                    Files.copy(
+                            file, aside.resolve(name), StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
+                    moved.push(Map.entry(file, aside.resolve(name)));
+                } else {
+                    move(file, aside.resolve(name), moved);
+                }
             }
             for (Path file : fresh) {
                 move(file, layout.directory().resolve(staged.directory().relativize(file)), moved);

@@ -115,6 +115,8 @@ public record RecoverySource(RecoveryTask task, @Nullable Path survivor, List<St
         NodeMarks marks = new NodeMarks(layout);
         List<String> others = marks.nodes().stream()
                 .filter(node -> marks.hasData(node) && !marks.isRemoved(node))
+                // The files that an earlier recovery wrote for another host are as old as that recovery.
+                .filter(node -> !Files.exists(layout.identity(node).resolveSibling("recovered-files")))
                 .filter(node -> survivor == null
                         || !ContextResolver.isSame(layout.identity(node), survivor.resolve("identity")))
                 .toList();
