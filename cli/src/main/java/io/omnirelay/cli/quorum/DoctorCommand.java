@@ -148,7 +148,7 @@ public final class DoctorCommand implements Callable<Integer> {
             for (Seen seen : view.nodes()) {
                 if (seen.error() != null) {
                     findings.add(silent(seen.node(), seen.error()));
-                } else if (!seen.ready() && view.ready()) {
+                } else if (!seen.ready() && !seen.isCorrupted() && view.ready()) {
                     findings.add(Check.MEMBER
                             .warning(
                                     seen.node(),
@@ -166,7 +166,10 @@ public final class DoctorCommand implements Callable<Integer> {
                             (view.isRestoring() ? Check.RESTORE : Check.ACCESS).warning("quorum", warning, "")));
             udp(session, view);
             List<Endpoint> members = view.members().isEmpty() ? List.of() : CurrentMembers.ask(session.client());
-            AddressChecks.ofContext(session.context().endpoints(), members).ifPresent(findings::add);
+            // A member that is rejoining is out of the quorum for a while, and belongs in client.yaml.
+            if (view.nodes().stream().noneMatch(seen -> seen.named() && isRejoining(seen, view))) {
+                AddressChecks.ofContext(session.context().endpoints(), members).ifPresent(findings::add);
+            }
             if (view.serves()) {
                 regions(session, members);
                 capacity(session);
@@ -233,6 +236,11 @@ public final class DoctorCommand implements Callable<Integer> {
                 : Check.MEMBER
                         .warning(node, error.getMessage(), hint.substring(0, command))
                         .with(hint.substring(command + 2));
+    }
+
+    private static boolean isRejoining(Seen seen, QuorumView view) {
+        return view.member(seen.node()).isEmpty()
+                && (!seen.trouble().isEmpty() || view.reportsCorruptionOf(seen.node()));
     }
 
     private void udp(Session session, QuorumView view) {

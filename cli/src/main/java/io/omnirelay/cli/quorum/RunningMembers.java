@@ -43,7 +43,7 @@ final class RunningMembers {
             seen = MemberPoll.askNamed(client, ASK_LIMIT).nodes();
         }
         long answering = seen.stream()
-                .filter(node -> node.status() != null || distrusts(node))
+                .filter(node -> (node.status() != null && !node.isCorrupted()) || distrusts(node))
                 .count();
         if (answering > seen.size() / 2 || seen.stream().anyMatch(Seen::ready)) {
             throw RegistryException.of(

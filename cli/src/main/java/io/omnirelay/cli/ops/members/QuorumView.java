@@ -1,5 +1,6 @@
 package io.omnirelay.cli.ops.members;
 
+import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,6 +59,11 @@ public record QuorumView(List<Seen> nodes, Set<String> removed) {
             return status != null && status.getReady();
         }
 
+        /** Whether it has stopped serving because of its data. It still votes. */
+        public boolean isCorrupted() {
+            return status != null && !ready() && corruptions(status).anyMatch(node::equals);
+        }
+
         String leader() {
             return status == null ? "" : status.getLeader();
         }
@@ -82,9 +89,25 @@ public record QuorumView(List<Seen> nodes, Set<String> removed) {
                 .filter(seen -> votes(seen.node()) && (seen.named() || seen.status() != null))
                 .toList();
         long agreeing = judged.stream()
-                .filter(seen -> seen.ready() && seen.leader().equals(leader))
+                .filter(seen ->
+                        (seen.ready() || seen.isCorrupted()) && seen.leader().equals(leader))
                 .count();
-        return !leader.isEmpty() && agreeing > judged.size() / 2;
+        return !leader.isEmpty()
+                && agreeing > judged.size() / 2
+                && judged.stream().anyMatch(Seen::ready);
+    }
+
+    /** Whether any member reports that the node's data is corrupted. */
+    public boolean reportsCorruptionOf(String node) {
+        return nodes.stream()
+                .anyMatch(seen ->
+                        seen.status() != null && corruptions(seen.status()).anyMatch(node::equals));
+    }
+
+    private static Stream<String> corruptions(GetQuorumStatusResponse status) {
+        return status.getDiskProblemsList().stream()
+                .filter(problem -> problem.getKind() == DiskProblem.Kind.CORRUPTION)
+                .map(DiskProblem::getNode);
     }
 
     /** Whether a restore keeps the registry closed. The members are ready all the same, so that it can be finished. */

@@ -30,7 +30,7 @@ public record SilentNodes(Layout layout, String up) {
         return new QuorumView(
                 view.nodes().stream()
                         .filter(seen -> !isKnownToBeRemoved(seen, view))
-                        .map(seen -> explain(seen, lost))
+                        .map(seen -> explain(seen, lost, view.reportsCorruptionOf(seen.node())))
                         .toList(),
                 view.removed());
     }
@@ -40,7 +40,7 @@ public record SilentNodes(Layout layout, String up) {
         return seen.status() == null && view.members().isEmpty() && new NodeMarks(layout).isRemoved(seen.node());
     }
 
-    private Seen explain(Seen seen, LostMembers lost) {
+    private Seen explain(Seen seen, LostMembers lost, boolean isCorrupted) {
         ErrorDetail error = seen.error();
         if (error == null || !isSilence(error)) {
             return seen;
@@ -49,6 +49,9 @@ public record SilentNodes(Layout layout, String up) {
         if (lost.nodes().contains(seen.node())
                 && (!process.wasHere() || process.find().isPresent())) {
             return seen.because(true, error, "; it is running, but has lost its data", lost.hint());
+        }
+        if (isCorrupted && (!process.wasHere() || process.find().isPresent())) {
+            return seen.because(true, error, "; it is running, but its data is corrupted", "");
         }
         if (!process.wasHere()) {
             return isLost(seen.node())

@@ -2,6 +2,7 @@ package io.omnirelay.cli.ops.members;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.GetQuorumStatusResponse;
 import io.meshkit.v1.QuorumMember;
 import io.omnirelay.cli.ops.members.QuorumView.Seen;
@@ -52,6 +53,25 @@ class QuorumViewTest {
                         .members())
                 .extracting(QuorumMember::getNode)
                 .containsExactly("b");
+    }
+
+    @Test
+    void ready_countsCorruptedMembersThatStillVote_ifAnyMemberServes() {
+        String[] members = {"node-1", "node-2", "node-3"};
+        Seen sound = ready("node-1", "node-1", 4, 20, members);
+
+        assertThat(view(sound, corrupted("node-2", members), silent("node-3", true))
+                        .ready())
+                .isTrue();
+        assertThat(view(silent("node-1", true), corrupted("node-2", members), corrupted("node-3", members))
+                        .ready())
+                .isFalse();
+    }
+
+    private static Seen corrupted(String node, String... members) {
+        GetQuorumStatusResponse.Builder status = status("node-1", 4, 20, false, members).toBuilder();
+        status.addDiskProblemsBuilder().setNode(node).setKind(DiskProblem.Kind.CORRUPTION);
+        return new Seen(node, true, status.build(), null);
     }
 
     @Test
