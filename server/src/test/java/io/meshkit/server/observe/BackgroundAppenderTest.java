@@ -33,6 +33,7 @@ class BackgroundAppenderTest {
 
         for (int i = 0; i < BackgroundAppender.QUEUED_MAX + 7; i++) {
             LoggingEvent event = new LoggingEvent();
+            event.setTimeStamp(i);
             event.setLevel(Level.INFO);
             event.setMDCPropertyMap(Map.of());
             event.setMessage("line " + i);

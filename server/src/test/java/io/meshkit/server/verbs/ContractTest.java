@@ -23,6 +23,7 @@ import io.meshkit.server.members.MemberVerbs;
 import io.meshkit.server.probes.ProbeVerbs;
 import io.meshkit.server.reload.ReloadVerbs;
 import io.meshkit.server.replication.ReplicationVerbs;
+import io.meshkit.server.scrub.ScrubVerbs;
 import io.meshkit.server.timekeeping.ClockRepair;
 import io.meshkit.server.verbs.capacity.CapacityVerbs;
 import io.meshkit.server.watch.WatchLimits;
@@ -107,6 +108,7 @@ class ContractTest {
         all.putAll(new CapacityVerbs(replica, null, null, null, null, () -> 0, () -> 0).handlers());
         all.putAll(new ReloadVerbs("n", null).handlers());
         all.putAll(new ProbeVerbs(null).handlers());
+        all.putAll(new ScrubVerbs(null).handlers());
         all.putAll(new ClockRepair(null, null, null, null).handlers());
         all.putAll(new AuthorityVerbs(null, null, null, null).handlers());
         all.putAll(new ServiceStatuses("n", null, null, null).handlers());

@@ -19,6 +19,7 @@ import io.meshkit.v1.Quorum;
 import io.meshkit.v1.Quotas;
 import io.meshkit.v1.Rebalance;
 import io.meshkit.v1.ReplicationProto;
+import io.meshkit.v1.Scrubs;
 import io.meshkit.v1.Services;
 import io.meshkit.v1.Settings;
 import io.meshkit.v1.Shards;
@@ -59,6 +60,7 @@ final class ContractServices {
                     Settings.getDescriptor(),
                     Authorities.getDescriptor(),
                     Snapshots.getDescriptor(),
+                    Scrubs.getDescriptor(),
                     Services.getDescriptor(),
                     Probes.getDescriptor(),
                     Experiments.getDescriptor(),
