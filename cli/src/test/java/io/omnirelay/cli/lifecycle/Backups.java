@@ -67,6 +67,7 @@ final class Backups {
         Cli.Result status = run("status", "");
         assertThat(status.exitCode()).as(status.out() + status.err()).isEqualTo(clocks.isAhead() ? 1 : 0);
         assertThat(status.err().contains("in the future")).as(status.err()).isEqualTo(clocks.isAhead());
+        ledger.catchUp();
         saved = new Saved(clusterId(), ledger.state(), clients.mark());
         return saved;
     }

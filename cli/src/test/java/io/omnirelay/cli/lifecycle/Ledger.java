@@ -84,6 +84,11 @@ final class Ledger {
                 .getRevision();
     }
 
+    /** Extends the present state over the revisions that other clients have added. */
+    void catchUp() {
+        revision = Math.max(revision, readRevision());
+    }
+
     /** The states that the revision has had. */
     List<Map<String, Integer>> statesAt(long asked) {
         return periods()
