@@ -125,6 +125,9 @@ public interface Replica extends AutoCloseable {
     /** Asks Raft to transfer leadership to the member; completes when it leads. Only on the leader. */
     CompletableFuture<NodeId> transferLeadership(NodeId target, long deadlineMs);
 
+    /** Stops leading without naming a successor, so that the others hold an election. */
+    default void resign() {}
+
     /** The quorum's members according to this member's log. */
     Membership membership();
 

@@ -370,6 +370,11 @@ public final class QuorumReplica implements RatisReplica {
     }
 
     @Override
+    public void resign() {
+        admin.resign(currentTerm());
+    }
+
+    @Override
     public Membership membership() {
         return leadership.membership();
     }

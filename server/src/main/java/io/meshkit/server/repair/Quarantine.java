@@ -1,5 +1,6 @@
 package io.meshkit.server.repair;
 
+import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.internal.v1.ReportDamageResponse;
 import io.meshkit.raft.Member;
@@ -124,6 +125,10 @@ public final class Quarantine {
             Waits.await(replica.transferLeadership(member, TRANSFER_MS), Deadline.inMs(TRANSFER_MS));
         } catch (RegistryException e) {
             LOG.info("{} did not take over the leadership: {}", member, e.getMessage());
+            // A member that was elected but cannot apply entries never becomes ready, so Ratis refuses the transfer.
+            if (e.code() == ErrorCode.NO_LEADER && replica.isLeader()) {
+                replica.resign();
+            }
         }
     }
 }
