@@ -145,6 +145,7 @@ public final class DataDirectory implements AutoCloseable {
     /** As {@code LostData.why}. */
     public static Optional<String> loss(ReplicaConfig config) throws StartupException, IOException {
         Path directory = config.directory();
+        Identity.requireNotForeign(config);
         Optional<String> damage = new DamagedCopies(directory).finding();
         if (damage.isPresent()) {
             Optional<Identity> intact = intactIdentity(directory);

@@ -5,6 +5,7 @@ import io.meshkit.raft.ReplicaConfig;
 import io.meshkit.raft.StartupException;
 import io.meshkit.storage.CorruptionException;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -12,6 +13,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Which member a data directory belongs to, and whether its data are complete.
@@ -30,6 +34,8 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
 
     /** Only versions that know feature levels may open it: the first release would ignore part of the state. */
     static final int LEVELLED = 2;
+
+    private static final Pattern CLUSTER = Pattern.compile("cluster=([0-9a-f-]{36})");
 
     enum Phase {
         /** Ratis's directory is incomplete, and the member has not voted or acknowledged anything yet. */
@@ -86,15 +92,38 @@ record Identity(UUID clusterId, NodeId node, Phase phase, int format) {
     /** @throws StartupException unless the identity matches the configured member */
     void require(ReplicaConfig config) throws StartupException {
         if (!clusterId.equals(config.clusterId())) {
-            throw new StartupException(
-                    config.directory() + " belongs to cluster " + clusterId + ", not to " + config.clusterId(),
-                    "check the configured data directory and cluster id");
+            throw foreign(config, clusterId.toString());
         }
         if (!node.equals(config.self())) {
             throw new StartupException(
                     config.directory() + " belongs to node " + node + ", not to " + config.self(),
                     "check the configured data directory and node id");
         }
+    }
+
+    /**
+     * Refuses a directory whose identity clearly names another cluster, even if the file is damaged. Otherwise the member
+     * would replace that cluster's data.
+     */
+    static void requireNotForeign(ReplicaConfig config) throws StartupException, IOException {
+        Path file = config.directory().resolve(FILE);
+        Matcher named = CLUSTER.matcher(Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "");
+        if (named.find()) {
+            String other = named.group(1);
+            String own = config.clusterId().toString();
+            if (IntStream.range(0, own.length())
+                            .filter(i -> own.charAt(i) != other.charAt(i))
+                            .count()
+                    > own.length() / 4) {
+                throw foreign(config, other);
+            }
+        }
+    }
+
+    private static StartupException foreign(ReplicaConfig config, String clusterId) {
+        return new StartupException(
+                config.directory() + " belongs to cluster " + clusterId + ", not to " + config.clusterId(),
+                "check the configured data directory and cluster id");
     }
 
     /** Writes the identity, durably. */
