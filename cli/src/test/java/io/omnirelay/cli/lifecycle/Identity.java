@@ -7,6 +7,7 @@ import io.omnirelay.pki.Pem;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
+import java.net.SocketTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -82,7 +83,21 @@ record Identity(String name, @Nullable Credential certificate, String token) {
         }
     }
 
+    /**
+     * Rarely, a connection to a node in this JVM gets no answer at all; the cause is not known. That says nothing about
+     * the credential, so it is opened a second time. A refusal is never repeated.
+     */
     private SSLSocket connect(String host, int port, Path file, String protocol)
+            throws IOException, GeneralSecurityException {
+        try {
+            return connect(host, port, file, protocol, TIMEOUT_MS / 4);
+        } catch (SocketTimeoutException e) {
+            System.err.println("the handshake of " + name + " with " + host + ":" + port + " got no answer");
+            return connect(host, port, file, protocol, TIMEOUT_MS);
+        }
+    }
+
+    private SSLSocket connect(String host, int port, Path file, String protocol, int handshakeMs)
             throws IOException, GeneralSecurityException {
         KeyStore authorities = KeyStore.getInstance("PKCS12");
         authorities.load(null, null);
@@ -101,10 +116,14 @@ record Identity(String name, @Nullable Credential certificate, String token) {
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         parameters.setApplicationProtocols(new String[] {protocol});
         socket.setSSLParameters(parameters);
-        socket.setSoTimeout(TIMEOUT_MS);
+        socket.setSoTimeout(handshakeMs);
         socket.setTcpNoDelay(true);
         try {
             socket.startHandshake();
+            socket.setSoTimeout(TIMEOUT_MS);
+        } catch (SocketTimeoutException e) {
+            socket.close();
+            throw e;
         } catch (SSLException e) {
             socket.close();
             throw new AssertionError(name + " cannot verify " + host + " with " + file + ": " + e.getMessage(), e);
