@@ -2,11 +2,14 @@ package io.meshkit.server.repair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.util.Structs;
+import com.google.protobuf.util.Values;
 import io.grpc.StatusRuntimeException;
 import io.meshkit.server.process.Mutators;
 import io.meshkit.server.process.QuorumFiles;
 import io.meshkit.server.process.TestQuorum;
 import io.meshkit.testing.Await;
+import io.meshkit.v1.ConfigServiceGrpc;
 import io.meshkit.v1.CreateSnapshotRequest;
 import io.meshkit.v1.DiskProblem;
 import io.meshkit.v1.GetQuorumStatusResponse;
@@ -14,6 +17,7 @@ import io.meshkit.v1.GetStateHashRequest;
 import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.ListPeersResponse;
 import io.meshkit.v1.PageRequest;
+import io.meshkit.v1.PatchConfigRequest;
 import io.meshkit.v1.Peer;
 import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.QuorumServiceGrpc;
@@ -23,6 +27,7 @@ import io.meshkit.v1.StartScrubRequest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -88,6 +93,30 @@ final class DamagedQuorum implements AutoCloseable {
                 flip(file, 10, 0xff);
             }
         }
+    }
+
+    /** Stores the text in a config document. */
+    void putDocument(String node, String text) throws InterruptedException {
+        PatchConfigRequest request = PatchConfigRequest.newBuilder()
+                .setName("large")
+                .setPatch(Structs.of("text", Values.of(text)))
+                .build();
+        TestQuorum.eventually(
+                () -> TestQuorum.as(QuorumFiles.ADMIN_TOKEN, ConfigServiceGrpc.newBlockingStub(quorum.channel(node)))
+                        .patchConfig(request));
+    }
+
+    /** Damages only the blocks that hold the text, so that the store still opens. */
+    void damageText(String node, String text) throws IOException {
+        int damaged = 0;
+        for (Path file : files(node)) {
+            int offset = Files.readString(file, StandardCharsets.ISO_8859_1).indexOf(text);
+            if (offset >= 0 && file.toString().endsWith(".sst")) {
+                flip(file, offset, 1);
+                damaged++;
+            }
+        }
+        assertThat(damaged).as("table files with the text").isPositive();
     }
 
     /** Does nothing if the node has removed the file meanwhile. */

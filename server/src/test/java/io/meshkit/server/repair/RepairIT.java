@@ -7,6 +7,8 @@ import io.meshkit.storage.DurableFiles;
 import io.meshkit.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -58,6 +60,37 @@ class RepairIT {
             assertThat(quorum.leader()).isEqualTo("node-2");
             assertThat(quorum.statusOf("node-1").getReady()).isFalse();
             assertThat(damaged.data("node-1").resolve("damaged")).doesNotExist();
+
+            quorum.startInJvm("node-3");
+            damaged.awaitHealthy();
+            damaged.assertNothingLost();
+        }
+    }
+
+    @Test
+    @Tag("nightly")
+    void memberThatCannotApplyAnEntry_keepsVoting_alsoAfterARestart() throws Exception {
+        try (DamagedQuorum damaged = new DamagedQuorum(directory)) {
+            TestQuorum quorum = damaged.quorum;
+            // Random, so that the store does not compress it.
+            byte[] bytes = new byte[50_000];
+            new Random(1).nextBytes(bytes);
+            String text = Base64.getEncoder().encodeToString(bytes);
+            damaged.putDocument("node-1", text);
+            damaged.write(100);
+            quorum.stop("node-1");
+            damaged.damageText("node-1", text.substring(30_000, 30_020));
+            quorum.startInJvm("node-1");
+            quorum.awaitReady("node-1");
+            quorum.makeLeader("node-2");
+            quorum.stop("node-3");
+
+            damaged.putDocument("node-2", "changed");
+            Await.every(100).until(() -> damaged.corruption("node-2", "node-1").isPresent());
+            damaged.write(20);
+            quorum.stop("node-1");
+            quorum.startInJvm("node-1");
+            damaged.write(20);
 
             quorum.startInJvm("node-3");
             damaged.awaitHealthy();
