@@ -17,7 +17,7 @@ updates:
         update-types: [minor, patch]
     # A rule with update-types still lets security updates through.
     ignore:
-      # docs/development.md#dependencies gives the reasons for these.
+      # docs/internals/development.md#dependencies gives the reasons for these.
       - dependency-name: "net.jqwik:*"
       - dependency-name: "io.netty:*"
         update-types: [version-update:semver-major, version-update:semver-minor, version-update:semver-patch]

@@ -1,4 +1,4 @@
-"""Moves three hosts from Consul to MeshKit as docs/consul.md describes, takes one back and forth, and counts failed calls.
+"""Moves three hosts from Consul to MeshKit as docs/guides/consul.md describes, takes one back and forth, and counts failed calls.
 
 Each host has an application that registers once, with an HTTP check, follows the service with a blocking query, and calls every
 instance that it finds, without retries. Like real clients, it keeps its last list while its agent does not answer.

@@ -41,7 +41,7 @@ container() {
 
 omnirelay() { container admin 0.0.0.0 "$@"; }
 
-# Gives node $1 its files, as docs/deploying.md does.
+# Gives node $1 its files, as docs/operations/deploying.md does.
 give_files() {
     cp -a "$work/bundle/rootfs$volume" "$work/node-$1"
     tar -C "$work/admin/registry" -c access.yaml tls/ca.pem tls/raft-ca.pem "node-$1" --transform "s/^node-$1/node/" | tar -xC "$work/node-$1"

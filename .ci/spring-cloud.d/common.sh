@@ -24,7 +24,7 @@ stop() {
     unset "pids[$1]"
 }
 
-# grant_as_in_the_guide NAME CALLS DIRECTORY: the command from "Get started" in docs/spring.md.
+# grant_as_in_the_guide NAME CALLS DIRECTORY: the command from "Get started" in docs/guides/spring.md.
 grant_as_in_the_guide() {
     mesh access grant "$1" --as service --role "$1" --calls "$2" --config "$1,$1-*" --context-out "$work/$3"
 }

@@ -1,4 +1,4 @@
-# For `omnirelay chaos run`; docs/chaos.md has all fields. Scenarios with the tag live can also run on a quorum in use.
+# For `omnirelay chaos run`; docs/operations/chaos.md has all fields. Scenarios with the tag live can also run on a quorum in use.
 scenarios:
   - id: leader-moved
     description: The leader hands over.

@@ -1,4 +1,4 @@
-# A quorum to inject faults into, and an agent that probes it; docs/chaos.md says how to use it. For testing only: every container
+# A quorum to inject faults into, and an agent that probes it; docs/operations/chaos.md says how to use it. For testing only: every container
 # has all keys.
 x-image: &image
   image: ${MESHKIT_IMAGE:-meshkit-registry:0.4.0-SNAPSHOT}

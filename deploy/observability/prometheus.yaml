@@ -1,4 +1,4 @@
-# Prometheus's configuration for one quorum; docs/monitoring.md#metrics-and-alerts says how to get the two files. For another quorum, copy
+# Prometheus's configuration for one quorum; docs/operations/monitoring.md#metrics-and-alerts says how to get the two files. For another quorum, copy
 # the job: its name has to begin with meshkit.
 global: {scrape_interval: 15s, evaluation_interval: 15s}
 rule_files: [alerts.yaml]

@@ -17,7 +17,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Does what applications do, as docs/sdk.md shows it, and prints by which transports. Arguments: client.yaml, and an id of its own. */
+/** Does what applications do, as docs/guides/sdk.md shows it, and prints by which transports. Arguments: client.yaml, and an id of its own. */
 public final class Application {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -1,4 +1,4 @@
-# The agent that runs synthetic checks, as an addition to deploy/kubernetes; docs/chaos.md says how to provide its files.
+# The agent that runs synthetic checks, as an addition to deploy/kubernetes; docs/operations/chaos.md says how to provide its files.
 apiVersion: apps/v1
 kind: Deployment
 metadata: {name: meshkit-agent}

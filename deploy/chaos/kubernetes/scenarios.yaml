@@ -1,4 +1,4 @@
-# Applying this runs the live scenarios once, on the quorum of its secret; see docs/chaos.md.
+# Applying this runs the live scenarios once, on the quorum of its secret; see docs/operations/chaos.md.
 apiVersion: batch/v1
 kind: Job
 metadata: {name: meshkit-scenarios}

@@ -96,7 +96,7 @@ public record Installation(String java, String classPath, Optional<Path> home) {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     "this command needs the server, and the package omnirelay-cli does not include it",
-                    "Install the package meshkit-registry; see docs/install.md.");
+                    "Install the package meshkit-registry; see docs/operations/install.md.");
         }
         return this;
     }

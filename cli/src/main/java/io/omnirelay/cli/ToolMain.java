@@ -24,7 +24,7 @@ public final class ToolMain {
         ErrorDetail missing = RegistryException.detail(
                         ErrorCode.INVALID_REQUEST,
                         "omnirelay " + args[0] + " is a test tool, and the test tools are not installed",
-                        "Install the full meshkit-registry package, which includes them; see docs/install.md.")
+                        "Install the full meshkit-registry package, which includes them; see docs/operations/install.md.")
                 .build();
         Streams streams = Streams.ofProcess();
         int exitCode = ErrorPrinter.print(missing, Main.isJson(List.of(args)), streams);

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The teams with which docs/security.md begins, by its own commands, and the way back when nobody can administer. */
+/** The teams with which docs/reference/security.md begins, by its own commands, and the way back when nobody can administer. */
 class AccessIT {
     private static final int BASE_PORT = TestPorts.base(1);
-    private static final Path PAGE = Path.of("../docs/security.md");
+    private static final Path PAGE = Path.of("../docs/reference/security.md");
 
     @TempDir
     Path directory;

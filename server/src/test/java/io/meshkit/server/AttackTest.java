@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** What is tried against a real node from outside; what other tests try is in docs/security.md, "Attacks". */
+/** What is tried against a real node from outside; what other tests try is in docs/reference/security.md, "Attacks". */
 class AttackTest {
     private static final char[] NO_PASSWORD = {};
     private static final String ACCEPTED = "accepted";

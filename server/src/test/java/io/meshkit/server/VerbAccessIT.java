@@ -59,13 +59,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Every RPC, by every transport, by callers of every scope and by nobody: allowed or refused as the table of RPCs in
- * docs/api.md says. The RPCs come from the descriptors, so that one without a row in the table fails.
+ * docs/reference/api.md says. The RPCs come from the descriptors, so that one without a row in the table fails.
  *
  * <p>An allowed call may fail, for its request is empty; but not because of who asks.
  */
 @Order(30)
 class VerbAccessIT {
-    private static final Path PAGE = Path.of("../docs/api.md");
+    private static final Path PAGE = Path.of("../docs/reference/api.md");
     private static final Pattern ROW =
             Pattern.compile("\\| `(\\w+\\.\\w+)` \\| .* \\| ([a-z. ]+) \\| (mutation|read|watch|node) \\|");
     private static final int SILENCE_S = 2;

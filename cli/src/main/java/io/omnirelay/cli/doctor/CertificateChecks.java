@@ -119,7 +119,7 @@ public final class CertificateChecks {
                                 validity.subject(),
                                 validity.describe(now),
                                 "add a new CA to every file that has this one, issue certificates from the new CA,"
-                                        + " then remove the old one: \"To change a CA\" in docs/certificates.md"))
+                                        + " then remove the old one: \"To change a CA\" in docs/operations/certificates.md"))
                         .toList(),
                 earliestExpiring(distinctAuthorities)
                         .map(validity -> Check.AUTHORITY.ok(validity.subject(), validity.describe(now))));

@@ -45,7 +45,7 @@ class VersionTest {
 
         assertThat(mentions)
                 .extracting(Mention::file)
-                .contains("samples/plain-java/pom.xml", "docs/sdk.md", "deploy/chaos/compose.yaml");
+                .contains("samples/plain-java/pom.xml", "docs/guides/sdk.md", "deploy/chaos/compose.yaml");
         assertThat(mentions)
                 .filteredOn(mention -> !mention.version().equals(property))
                 .as("versions other than %s; run .ci/set-version %s", property, property)

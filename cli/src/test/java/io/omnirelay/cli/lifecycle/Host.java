@@ -41,7 +41,7 @@ final class Host {
         return files.resolve("data");
     }
 
-    /** Unpacks the files that docs/deploying.md lists. */
+    /** Unpacks the files that docs/operations/deploying.md lists. */
     void receive(Path quorum) throws IOException {
         for (String file : List.of("access.yaml", "tls/ca.pem", "tls/raft-ca.pem")) {
             Trees.copy(quorum.resolve(file), machine.resolve(file));

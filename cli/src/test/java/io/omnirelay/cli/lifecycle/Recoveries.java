@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/** Loses the quorum, and recovers it on the administrator's machine as docs/recovery.md says. */
+/** Loses the quorum, and recovers it on the administrator's machine as docs/operations/recovery.md says. */
 record Recoveries(
         Path directory,
         Operator operator,

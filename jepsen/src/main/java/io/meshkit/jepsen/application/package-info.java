@@ -3,7 +3,7 @@
  * registry's nodes are restarted or replaced gracefully.
  *
  * <p>The runner also starts them with the SDK of an earlier version, so they may use only the API of the last release
- * (docs/compatibility.md).
+ * (docs/reference/compatibility.md).
  */
 @NullMarked
 package io.meshkit.jepsen.application;

@@ -11,7 +11,7 @@ import io.meshkit.v1.StateRow;
  * <p>Members of two versions apply the same log and must produce the same state, so any change to commands, rows,
  * limits or decisions is gated: new fields and operations declare a level in their protos, and a handler checks
  * {@link CommandContext#featureLevel}. To add a level, increase {@link #NEWEST} by one with the first such change after
- * a release, and describe it in docs/compatibility.md.
+ * a release, and describe it in docs/reference/compatibility.md.
  */
 public final class FeatureLevel {
     /** The level of the first release, which has no notion of levels. */

@@ -115,7 +115,7 @@ public final class FailedEntries {
                         + ". If the node ran out of memory, start it with a larger heap (-Xmx). If another member has applied"
                         + " the entry, replace this member. If no member can apply it, stop them all, create the empty file "
                         + SKIP_PREFIX + index + " in the data directory of every member (here: " + directory
-                        + "), and start them again. See \"A log entry halts the node\" in docs/troubleshooting.md");
+                        + "), and start them again. See \"A log entry halts the node\" in docs/operations/troubleshooting.md");
     }
 
     /** Records that the entry is being applied. Must be called before parsing it, which can also fail. */

@@ -57,7 +57,7 @@ public final class ProbeKinds {
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         "probe '" + nameOf(spec) + "': " + e.getMessage(),
-                        "docs/probes.md has the kinds and their fields.");
+                        "docs/operations/probes.md has the kinds and their fields.");
             }
         }
         return List.copyOf(probesByName.values());

@@ -30,7 +30,7 @@ public final class PolicySettings {
                                     + " apply.")
                     .hazard("if that document locks you out, set false to ignore it on this node")
                     .reloadable(),
-            text("transport-policy.categories[].name", null, "Category to restrict; see docs/transport.md.")
+            text("transport-policy.categories[].name", null, "Category to restrict; see docs/reference/transport.md.")
                     .reloadable(),
             text(
                             "transport-policy.categories[].transports",

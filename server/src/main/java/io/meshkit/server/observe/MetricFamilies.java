@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The catalog of all of the server's Prometheus metrics. {@code /metrics} takes its types and help texts from it,
- * docs/metrics.md is generated from it, and alerts and dashboards are checked against it.
+ * docs/reference/metrics.md is generated from it, and alerts and dashboards are checked against it.
  */
 public final class MetricFamilies {
     private MetricFamilies() {}

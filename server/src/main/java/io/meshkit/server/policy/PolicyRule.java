@@ -49,7 +49,7 @@ public final class PolicyRule implements DocumentRules {
                         "the transport policy would have " + violations.size()
                                 + (violations.size() == 1 ? " violation: " : " violations: ") + violationText
                                 + (violations.size() > LISTED_VIOLATIONS_MAX ? " | …" : ""),
-                        "see docs/transport.md for the rules")
+                        "see docs/reference/transport.md for the rules")
                 .setField("patch")
                 .build());
     }

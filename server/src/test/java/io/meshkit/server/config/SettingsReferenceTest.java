@@ -8,9 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** {@code docs/configuration.md} is the table of settings, as a person reads it. */
+/** {@code docs/reference/configuration.md} is the table of settings, as a person reads it. */
 class SettingsReferenceTest {
-    private static final Path PAGE = Path.of("../docs/configuration.md");
+    private static final Path PAGE = Path.of("../docs/reference/configuration.md");
 
     @Test
     void page_isWhatTheSettingsSay() throws Exception {
@@ -32,7 +32,7 @@ class SettingsReferenceTest {
             the later wins.
 
             A change of the file takes effect while the server runs, if *reload* says `yes`; else it waits for a
-            [restart](changing-settings.md).
+            [restart](../operations/changing-settings.md).
 
             | key | default | bounds | reload | meaning |
             |---|---|---|---|---|

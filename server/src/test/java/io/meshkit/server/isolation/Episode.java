@@ -115,7 +115,7 @@ final class Episode {
         drafts.stream().filter(draft -> !isKnownLimit(draft)).limit(count).forEach(this::tryVariant);
     }
 
-    /** The two ways to affect another team that the threat model in docs/security.md names. */
+    /** The two ways to affect another team that the threat model in docs/reference/security.md names. */
     private boolean isKnownLimit(Draft draft) {
         boolean limitedByCluster = job == Job.OPERATOR && !draft.has("peer.role", "'worker'");
         return limitedByCluster ? draft.hasForeign("peer.role") : draft.hasForeign("peer.clusterId");

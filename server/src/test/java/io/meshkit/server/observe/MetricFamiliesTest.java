@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The table keeps Prometheus's conventions, and {@code docs/metrics.md} is what it says. */
+/** The table keeps Prometheus's conventions, and {@code docs/reference/metrics.md} is what it says. */
 class MetricFamiliesTest {
-    private static final Path PAGE = Path.of("../docs/metrics.md");
+    private static final Path PAGE = Path.of("../docs/reference/metrics.md");
 
     static List<MetricFamily> families() {
         return MetricFamilies.ALL;
@@ -65,7 +65,7 @@ class MetricFamiliesTest {
                 # Metrics of a server
 
                 This page is generated from the table of metrics by `MetricFamiliesTest`. Every node serves `GET /metrics` in
-                Prometheus's text format to callers with the scope `mesh.observe`. [Monitoring](monitoring.md#metrics-and-alerts) has the configuration of Prometheus,
+                Prometheus's text format to callers with the scope `mesh.observe`. [Monitoring](../operations/monitoring.md#metrics-and-alerts) has the configuration of Prometheus,
                 alerts and dashboards.
 
                 - Times are in seconds and sizes in bytes; the name says so.

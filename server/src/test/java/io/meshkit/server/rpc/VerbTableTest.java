@@ -14,9 +14,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** The table of RPCs in {@code docs/api.md} is what the protos say. */
+/** The table of RPCs in {@code docs/reference/api.md} is what the protos say. */
 class VerbTableTest {
-    private static final Path PAGE = Path.of("../docs/api.md");
+    private static final Path PAGE = Path.of("../docs/reference/api.md");
     private static final String HEAD = "| gRPC | REST | scope | kind |\n|---|---|---|---|\n";
 
     /** Open to any caller that presents the credential that they are about. */

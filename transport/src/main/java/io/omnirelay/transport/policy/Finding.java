@@ -4,7 +4,7 @@ package io.omnirelay.transport.policy;
  * An error, warning or note from evaluating a transport policy, which determines the transports and encodings that
  * clients may use.
  *
- * @param rule the stable name of the check, as listed in docs/transport.md
+ * @param rule the stable name of the check, as listed in docs/reference/transport.md
  * @param subject the endpoint, category or exception ({@code exceptions[0]}) that it concerns
  * @param hint how to fix it; may be empty
  */

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * nobody here wrote, of gRPC over HTTP/3.
  *
  * <p>Only what Jetty 12.1.5 can do: short answers with a body, and events, fail in its own stream code
- * (QUICHE_ERR_INVALID_STREAM_STATE, "already released"), with this server; see docs/transport.md.
+ * (QUICHE_ERR_INVALID_STREAM_STATE, "already released"), with this server; see docs/reference/transport.md.
  */
 @Timeout(60)
 class JettyIT {

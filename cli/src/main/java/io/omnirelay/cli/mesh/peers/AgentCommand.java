@@ -30,7 +30,7 @@ import picocli.CommandLine.ParentCommand;
         description = "Keeps the services of a file registered as peers while they are healthy.",
         footer = {
             "",
-            "With --consul-api, Consul's clients can register and discover services; see docs/consul.md.",
+            "With --consul-api, Consul's clients can register and discover services; see docs/guides/consul.md.",
             "The agent runs until SIGTERM or Ctrl-C, and reloads the file when it changes. Example:",
             "  services:",
             "    - role: postgres",

@@ -77,7 +77,7 @@ record XdsBootstrap(
                 throw RegistryException.of(
                         ErrorCode.INVALID_REQUEST,
                         "Node's xDS client cannot connect to the registry, because it supports no custom CA",
-                        "Use DNS or ResolveService, or a proxy on loopback as docs/discovery-recipes.md describes.");
+                        "Use DNS or ResolveService, or a proxy on loopback as docs/guides/discovery-recipes.md describes.");
             default -> throw OptionValues.invalid("CLIENT", clientType, "grpc-java, grpc or envoy");
         };
     }

@@ -20,7 +20,7 @@ public final class ConsulApi implements AutoCloseable {
     /** The version of Consul with which the answers are compared. Clients choose the features that they use by it. */
     static final String VERSION = "1.7.3";
 
-    static final String SEE_DOCS = "This is a MeshKit agent, and its docs/consul.md lists what it supports.";
+    static final String SEE_DOCS = "This is a MeshKit agent, and its docs/guides/consul.md lists what it supports.";
 
     /** Outlasts an election, but does not let an outage of the registry block a shutdown. */
     private static final long WITHDRAW_SECONDS = 10;
@@ -71,7 +71,7 @@ public final class ConsulApi implements AutoCloseable {
                             ? "cannot serve the Consul API on " + settings + ": " + e.getMessage()
                             : "cannot use the directory " + settings.directory() + ": " + FileErrors.reason(e),
                     e instanceof BindException
-                            ? "If Consul has the port, move it to another one, as docs/consul.md describes."
+                            ? "If Consul has the port, move it to another one, as docs/guides/consul.md describes."
                             : "Each agent needs a writable --consul-data directory and a --consul-node of its own.",
                     e);
         }

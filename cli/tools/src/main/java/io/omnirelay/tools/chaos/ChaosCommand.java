@@ -173,7 +173,7 @@ public final class ChaosCommand {
             throw RegistryException.of(
                     ErrorCode.INVALID_REQUEST,
                     file + ":\n" + String.join("\n", problems),
-                    "docs/chaos.md has the fields of a scenario.");
+                    "docs/operations/chaos.md has the fields of a scenario.");
         }
         // Validate the notify section too.
         var unused = Receiver.createAll(scenarioFile.getNotify(), file);
