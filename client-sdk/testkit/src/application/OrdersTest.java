@@ -14,7 +14,7 @@ import io.meshkit.v1.WatchPeersRequest;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** What docs/guides/sdk.md shows under "Testing", and that each test has an empty registry. */
+/** What docs/guides/testing.md shows, and that each test has an empty registry. */
 @RegistryTest
 class OrdersTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
