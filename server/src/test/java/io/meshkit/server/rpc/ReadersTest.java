@@ -19,9 +19,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/** Who can read what, as docs/reference/security.md has it: made from the contract. */
+/** Who can read what, as docs/reference/api.md has it: made from the contract. */
 class ReadersTest {
-    private static final Path PAGE = Path.of("../docs/reference/security.md");
+    private static final Path PAGE = Path.of("../docs/reference/api.md");
 
     @Test
     void tableOfThePage_isThatOfTheContract() throws Exception {
