@@ -16,10 +16,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The teams with which docs/reference/security.md begins, by its own commands, and the way back when nobody can administer. */
+/** Runs the first example of docs/operations/managing-access.md, and restores access after an admin lockout. */
 class AccessIT {
     private static final int BASE_PORT = TestPorts.base(1);
-    private static final Path PAGE = Path.of("../docs/reference/security.md");
+    private static final Path PAGE = Path.of("../docs/operations/managing-access.md");
 
     @TempDir
     Path directory;
