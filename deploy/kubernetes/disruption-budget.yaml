@@ -1,4 +1,6 @@
-# Draining Kubernetes nodes evicts one member at a time, and none while another is down.
+# Generated from chart/templates/disruption-budget.yaml by .ci/kubernetes-manifests.
+---
+# A drain of Kubernetes nodes, or deploy/kubernetes/rollout, evicts one member at a time, and none while another is down.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

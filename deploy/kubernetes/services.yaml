@@ -1,3 +1,5 @@
+# Generated from chart/templates/services.yaml by .ci/kubernetes-manifests.
+---
 # Gives each member a DNS name, for the members and for clients with a client.yaml. A member needs its name before it is ready.
 apiVersion: v1
 kind: Service
@@ -36,7 +38,21 @@ metadata:
   name: meshkit-registry-dns
   labels: {app.kubernetes.io/name: meshkit-registry}
 spec:
-  # Without a majority no member is ready, but each still answers from its last known state.
+  # This default is explicit so that it also replaces the value of an existing service.
+  publishNotReadyAddresses: false
+  selector: {app.kubernetes.io/name: meshkit-registry}
+  ports:
+    - {name: dns, port: 53, targetPort: 8600, protocol: UDP}
+    - {name: dns-tcp, port: 53, targetPort: 8600, protocol: TCP}
+---
+# Without a majority no member is ready, but each still answers from its last known state. This service also routes to dead and
+# starting pods, so a resolver should use it only when meshkit-registry-dns does not answer.
+apiVersion: v1
+kind: Service
+metadata:
+  name: meshkit-registry-dns-fallback
+  labels: {app.kubernetes.io/name: meshkit-registry}
+spec:
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: meshkit-registry}
   ports:

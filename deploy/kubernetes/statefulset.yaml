@@ -1,4 +1,6 @@
-# Three members. Pod N runs node-(N+1) of `omnirelay quorum init`; README.md says how to provide its files.
+# Generated from chart/templates/statefulset.yaml by .ci/kubernetes-manifests.
+---
+# Pod N runs node-(N+1) of `omnirelay quorum init`; README.md says how to provide its files.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -7,8 +9,13 @@ metadata:
 spec:
   replicas: 3
   serviceName: meshkit-registry-nodes
-  # No pod is ready until a majority runs, so all start together. Updates still replace one pod at a time.
+  # No pod is ready until a majority runs, so all start together.
   podManagementPolicy: Parallel
+  updateStrategy:
+    type: OnDelete
+    # A rolling update would stop a member while another is down, so deploy/kubernetes/rollout replaces the pods instead.
+    # The null removes the default that Kubernetes has added to an existing StatefulSet, which it rejects with OnDelete.
+    rollingUpdate: null
   selector:
     matchLabels: {app.kubernetes.io/name: meshkit-registry}
   template:
@@ -74,7 +81,7 @@ spec:
           args: [server, run, --config, /var/lib/meshkit-registry/node/server.yaml]
           env:
             - name: OMNIRELAY_SERVER_JAVA_OPTS
-              value: -Xms128m -Xmx1g
+              value: "-Xms128m -Xmx1g"
             - {name: OMNIRELAY_LISTEN_HOST, value: 0.0.0.0}
             # DNS is unauthenticated: every pod that can reach it can look up all services and peers.
             - {name: OMNIRELAY_DNS_HOST, value: 0.0.0.0}
@@ -107,8 +114,11 @@ spec:
             timeoutSeconds: 3
             failureThreshold: 2
           resources:
-            requests: {cpu: 500m, memory: 2Gi}
-            limits: {memory: 2Gi}
+            limits:
+              memory: 2Gi
+            requests:
+              cpu: 500m
+              memory: 2Gi
           securityContext: *locked
           volumeMounts:
             - {name: data, mountPath: /var/lib/meshkit-registry}
@@ -122,4 +132,6 @@ spec:
     - metadata: {name: data}
       spec:
         accessModes: [ReadWriteOnce]
-        resources: {requests: {storage: 20Gi}}
+        resources:
+          requests:
+            storage: 20Gi

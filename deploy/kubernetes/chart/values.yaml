@@ -1,0 +1,37 @@
+# The image that you have pushed to your container registry, with a tag or a digest. Required.
+image: ""
+# For example: [{name: my-credentials}]
+imagePullSecrets: []
+
+# The number of hosts that you gave to `omnirelay quorum init`, at least 3. Changing it does not add or remove Raft members.
+replicas: 3
+
+# Change this from new to existing after the first start. A member that has lost its volume then fetches its data from the others.
+initialState: new
+
+# With OnDelete, pods keep running after a change until you run deploy/kubernetes/rollout. RollingUpdate can lose the majority,
+# unless your cluster has the feature gate MaxUnavailableStatefulSet enabled.
+updateStrategy: OnDelete
+
+# Kubernetes does not allow these to change after the installation.
+storage:
+  size: 20Gi
+  # Empty means the default storage class.
+  className: ""
+
+# A node also uses memory outside its heap, so change these two together (docs/operations/sizing.md).
+javaOptions: -Xms128m -Xmx1g
+resources:
+  requests: {cpu: 500m, memory: 2Gi}
+  limits: {memory: 2Gi}
+
+dns:
+  # DNS is unauthenticated: every pod that can reach it can look up all services and peers.
+  enabled: true
+
+# Server settings as environment variables (docs/reference/configuration.md). Quote numbers and booleans.
+# For example: {OMNIRELAY_DNS_UDP_BYTES_MAX: "1400"}
+env: {}
+
+nodeSelector: {}
+tolerations: []
