@@ -398,6 +398,21 @@ class XdsTest {
     }
 
     @Test
+    void rejectedCluster_isReportedOnlyForItsService_untilItIsRepaired() throws Exception {
+        ads.want("cluster").next("cluster");
+        ads.answer("cluster", "Error adding/updating cluster(s) orders: Invalid path: /ca.pem");
+        ads.want("listener").accept("listener");
+        assertThat(client.services().status("pay").getFirst().getFindingsList()).isEmpty();
+        assertThat(status().getFindings(0).getMessage()).endsWith("cluster orders: Invalid path: /ca.pem");
+
+        put(orders().setTls(ServiceTls.getDefaultInstance()));
+        ads.next("cluster");
+        ads.answer("cluster", "Error adding/updating cluster(s) pay: Unknown static secret");
+        ads.want("endpoints", "orders").accept("endpoints");
+        assertThat(status().getFindingsList()).isEmpty();
+    }
+
+    @Test
     void newStream_ofDelta_getsOnlyWhatItLacks_andOneTooManyIsRefused() throws Exception {
         ads.want("endpoints", "orders", "pay").accept("endpoints");
         register("pay", 4, "a");

@@ -214,7 +214,7 @@ final class Subscription {
     /**
      * Records an ACK or NACK.
      *
-     * @param nackReason the reason of a NACK, or null
+     * @param nackReason the complete error message of a NACK, or null
      * @return false if the nonce is unknown or was already acknowledged
      */
     boolean acknowledge(String nonce, @Nullable String nackReason) {
@@ -224,10 +224,9 @@ final class Subscription {
         }
         // Nonces count the responses, so this stops waiting only if the latest one was acknowledged.
         awaitingAck &= !nonce.equals(Long.toString(responseCount));
-        if (nackReason == null) {
-            sent.forEach(nackReasons::remove);
-        } else {
-            sent.stream().filter(clientResources::containsKey).forEach(name -> nackReasons.put(name, nackReason));
+        sent.forEach(nackReasons::remove);
+        if (nackReason != null) {
+            nackReasons.putAll(NackParser.rejectedResources(nackReason, sent, clientResources.keySet()));
         }
         return true;
     }

@@ -82,7 +82,7 @@ final class XdsStream implements StreamObserver<byte[]> {
         }
         // Other types, such as secrets, get no response, which in xDS means that there are none.
         ResourceType.fromUrl(request.typeUrl()).ifPresent(type -> {
-            String nackReason = request.nackReason() == null ? null : sanitize(request.nackReason());
+            String nackReason = request.nackReason();
             boolean isFirst = subscription(type).nackReasons().isEmpty();
             if (subscription(type).acknowledge(request.nonce(), nackReason) && nackReason != null) {
                 service.metrics().recordRejected(type);
@@ -96,7 +96,8 @@ final class XdsStream implements StreamObserver<byte[]> {
         });
     }
 
-    private static String sanitize(String text) {
+    /** Shortens text from a client and removes its control characters, so that it can be retained and shown. */
+    static String sanitize(String text) {
         return Ascii.truncate(text, CLIENT_TEXT_LENGTH_MAX, "...").replaceAll("\\p{Cc}", " ");
     }
 
