@@ -222,6 +222,17 @@ class ServicesTest {
     }
 
     @Test
+    void connectTimeoutLimitsAndHostHeader_needFeatureLevel4() {
+        assertThat(Stream.of(
+                        orders().setConnectTimeout(Duration.newBuilder().setSeconds(1)),
+                        orders().setMaxConcurrentCalls(1),
+                        orders().setMaxConcurrentRetries(1),
+                        orders().setHostHeader("a.example")))
+                .extracting(service -> FeatureGatedFields.FOR_COMMANDS.requiredLevel(request(service)))
+                .containsOnly(4);
+    }
+
+    @Test
     void malformedCallPolicy_isRefusedByItsField() {
         ServiceTls.Builder tls = ServiceTls.newBuilder();
         List.of(
@@ -234,6 +245,13 @@ class ServicesTest {
                         Map.entry(
                                 "timeout",
                                 orders().setTimeout(Duration.newBuilder().setSeconds(86_401))),
+                        Map.entry("connectTimeout", orders().setConnectTimeout(Duration.newBuilder())),
+                        Map.entry("maxConcurrentCalls", orders().setMaxConcurrentCalls(-1)),
+                        Map.entry("maxConcurrentRetries", orders().setRetries(1).setMaxConcurrentRetries(-1)),
+                        Map.entry("maxConcurrentRetries", orders().setMaxConcurrentRetries(5)),
+                        Map.entry("hostHeader", orders().setHostHeader("a.example\n")),
+                        Map.entry("hostHeader", orders().setHostHeader("https://a.example")),
+                        Map.entry("hostHeader", orders().setTransport("tcp").setHostHeader("a.example")),
                         Map.entry("retries", orders().setRetries(5)),
                         Map.entry("retryOn", orders().addRetryOn("5xx")),
                         Map.entry("retryOn[0]", orders().setRetries(1).addRetryOn("always")),

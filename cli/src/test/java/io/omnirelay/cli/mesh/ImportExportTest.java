@@ -305,9 +305,9 @@ class ImportExportTest {
         assertThat(cli.run("mesh", "peers", "register", "db", "--endpoint", "tcp=h:1", "--endpoint", "https=h:2")
                         .exitCode())
                 .isZero();
-        assertThat(cli.run("mesh services put db --endpoint https --tls --call-timeout 1500ms --retries 2".split(" "))
-                        .exitCode())
-                .isZero();
+        String put = "mesh services put db --endpoint https --tls --call-timeout 1500ms --retries 2 --host-header h:2"
+                + " --connect-timeout 250ms --max-concurrent-calls 5000 --max-concurrent-retries 70";
+        assertThat(cli.run(put.split(" ")).exitCode()).isZero();
         String exported = cli.run("mesh", "export").out();
         assertThat(exported).contains("transport: tcp", "transport: https", "tls: {}", "1.500s", "retries: 2");
 
@@ -315,7 +315,7 @@ class ImportExportTest {
         assertThat(importing().out()).contains("2 created");
         assertThat(importing().out()).contains("2 unchanged");
         assertThat(cli.run("mesh", "services", "get", "copy", "-o", "yaml").out())
-                .contains("tls:", "serverName", "1.500s");
+                .contains("tls:", "serverName", "1.500s", "0.250s", "Calls: 5000", "Retries: 70", "h:2");
     }
 
     @Test

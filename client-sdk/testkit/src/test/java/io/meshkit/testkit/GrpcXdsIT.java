@@ -220,6 +220,21 @@ class GrpcXdsIT {
     }
 
     @Test
+    void settingsForEnvoy_areAccepted() throws Exception {
+        Service.Builder service = Service.newBuilder()
+                .setName("orders")
+                .setRetries(1)
+                .setHostHeader("orders.example")
+                .setMaxConcurrentCalls(5_000);
+        client.services().put(service.build(), WHY);
+        start("a", "");
+
+        callUntilAnsweredBy("a");
+        assertThat(client.services().status("orders").getFirst().getFindingsList())
+                .isEmpty();
+    }
+
+    @Test
     void callForAShard_goesToItsHolder() throws Exception {
         client.peers()
                 .register(

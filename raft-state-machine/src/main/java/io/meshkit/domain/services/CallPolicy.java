@@ -8,16 +8,29 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Validates the TLS, timeout and retry settings of a service record, and supplies the default retry conditions. These
+ * Validates the TLS, timeout, retry and concurrency settings of a service record, and supplies their defaults. These
  * settings are sent to xDS clients (Envoy and gRPC), so only values that are valid in xDS are accepted.
  */
 public final class CallPolicy {
     /** gRPC makes at most five attempts, including the first. */
     private static final int RETRIES_MAX = 4;
 
+    /** The default of both Envoy and gRPC. */
+    private static final int CONCURRENT_CALLS_DEFAULT = 1_024;
+
+    /** Envoy's default. */
+    private static final int DERIVED_CONCURRENT_RETRIES_MIN = 3;
+
+    /** Envoy's default. */
+    private static final long CONNECT_TIMEOUT_DEFAULT_MS = 5_000;
+
+    /** A TLS handshake with another continent must fit, or Envoy could never connect to a healthy peer there. */
+    private static final long DERIVED_CONNECT_TIMEOUT_MS_MIN = 1_000;
+
     private static final long TIMEOUT_SECONDS_MAX = 86_400;
     private static final int NANOS_PER_MS = 1_000_000;
     private static final Pattern HOST_NAME = Pattern.compile("[A-Za-z0-9._-]{1,253}");
+    private static final Pattern HOST_HEADER = Pattern.compile(HOST_NAME.pattern() + "(:[0-9]{1,5})?");
     /** Printable ASCII without spaces. */
     private static final Pattern ALT_NAME = Pattern.compile("[!-~]+");
 
@@ -43,6 +56,35 @@ public final class CallPolicy {
 
     public static List<String> retryOn(Service service) {
         return service.getRetryOnCount() == 0 ? RETRY_ON_DEFAULT : service.getRetryOnList();
+    }
+
+    /** Returns the connect timeout. By default, each attempt gets an equal share of the call's timeout. */
+    public static long connectTimeoutMs(Service service) {
+        if (service.hasConnectTimeout()) {
+            return toMillis(service.getConnectTimeout());
+        }
+        if (!service.hasTimeout() || service.getRetries() == 0) {
+            return CONNECT_TIMEOUT_DEFAULT_MS;
+        }
+        return Math.clamp(
+                toMillis(service.getTimeout()) / (service.getRetries() + 1),
+                DERIVED_CONNECT_TIMEOUT_MS_MIN,
+                CONNECT_TIMEOUT_DEFAULT_MS);
+    }
+
+    public static int maxConcurrentCalls(Service service) {
+        return service.getMaxConcurrentCalls() > 0 ? service.getMaxConcurrentCalls() : CONCURRENT_CALLS_DEFAULT;
+    }
+
+    /** Returns the limit on retries. The default is generous, because all calls to a dead peer fail at once. */
+    public static int maxConcurrentRetries(Service service) {
+        return service.getMaxConcurrentRetries() > 0
+                ? service.getMaxConcurrentRetries()
+                : Math.max(DERIVED_CONCURRENT_RETRIES_MIN, maxConcurrentCalls(service) / 4);
+    }
+
+    private static long toMillis(Duration duration) {
+        return duration.getSeconds() * 1_000 + duration.getNanos() / NANOS_PER_MS;
     }
 
     static void check(Service service, Check check) {
@@ -80,6 +122,45 @@ public final class CallPolicy {
                         "http endpoints have no TLS",
                         "use the transport https");
         checkTls(service.getTls(), check);
+        checkLimits(service, check);
+        checkHostHeader(service, check);
+    }
+
+    private static void checkLimits(Service service, Check check) {
+        check.that(
+                        !service.hasConnectTimeout() || isValidTimeout(service.getConnectTimeout()),
+                        "service.connectTimeout",
+                        "the connect timeout is out of range",
+                        "1 ms to 1 day; or leave it out, for the default")
+                .that(
+                        service.getMaxConcurrentCalls() >= 0,
+                        "service.maxConcurrentCalls",
+                        "the limit on concurrent calls is " + service.getMaxConcurrentCalls(),
+                        "1 or more; or leave it out, for " + CONCURRENT_CALLS_DEFAULT)
+                .that(
+                        service.getMaxConcurrentRetries() >= 0,
+                        "service.maxConcurrentRetries",
+                        "the limit on concurrent retries is " + service.getMaxConcurrentRetries(),
+                        "1 or more; or leave it out, for a quarter of maxConcurrentCalls")
+                .that(
+                        service.getMaxConcurrentRetries() == 0 || service.getRetries() > 0,
+                        "service.maxConcurrentRetries",
+                        "the service limits concurrent retries, but has no retries",
+                        "set retries to 1–" + RETRIES_MAX);
+    }
+
+    private static void checkHostHeader(Service service, Check check) {
+        String host = service.getHostHeader();
+        check.that(
+                        host.isEmpty() || HOST_HEADER.matcher(host).matches(),
+                        "service.hostHeader",
+                        "not a host name with an optional port: " + Check.quote(host),
+                        "for example api.example.org or api.example.org:8443")
+                .that(
+                        host.isEmpty() || !service.getTransport().equals("tcp"),
+                        "service.hostHeader",
+                        "a tcp service has no Host header",
+                        "leave it out");
     }
 
     private static boolean isValidTimeout(Duration timeout) {

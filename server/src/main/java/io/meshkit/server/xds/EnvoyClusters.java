@@ -3,6 +3,8 @@ package io.meshkit.server.xds;
 import com.google.protobuf.Any;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UInt32Value;
+import com.google.protobuf.util.Durations;
+import io.envoyproxy.envoy.config.cluster.v3.CircuitBreakers;
 import io.envoyproxy.envoy.config.cluster.v3.Cluster;
 import io.envoyproxy.envoy.config.core.v3.Address;
 import io.envoyproxy.envoy.config.core.v3.AggregatedConfigSource;
@@ -13,16 +15,19 @@ import io.envoyproxy.envoy.config.core.v3.Http1ProtocolOptions;
 import io.envoyproxy.envoy.config.core.v3.Http2ProtocolOptions;
 import io.envoyproxy.envoy.config.core.v3.Locality;
 import io.envoyproxy.envoy.config.core.v3.SocketAddress;
+import io.envoyproxy.envoy.config.core.v3.TcpKeepalive;
 import io.envoyproxy.envoy.config.core.v3.TransportSocket;
 import io.envoyproxy.envoy.config.endpoint.v3.ClusterLoadAssignment;
 import io.envoyproxy.envoy.config.endpoint.v3.Endpoint;
 import io.envoyproxy.envoy.config.endpoint.v3.LbEndpoint;
 import io.envoyproxy.envoy.config.endpoint.v3.LocalityLbEndpoints;
 import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
+import io.meshkit.domain.services.CallPolicy;
 import io.meshkit.domain.services.HostPort;
 import io.meshkit.domain.services.Location;
 import io.meshkit.domain.services.ServiceInstance;
 import io.meshkit.domain.services.ServiceProtocol;
+import io.meshkit.v1.Service;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -30,8 +35,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Builds the xDS cluster (CDS) and endpoint (EDS) resources of a service, using only features that both Envoy and
- * gRPC's xDS client support.
+ * Builds the xDS cluster (CDS) and endpoint (EDS) resources of a service. gRPC's xDS client receives them too, so
+ * they may only have fields that it supports or ignores.
  */
 final class EnvoyClusters {
     static final ConfigSource ADS_CONFIG_SOURCE = ConfigSource.newBuilder()
@@ -39,18 +44,34 @@ final class EnvoyClusters {
             .setResourceApiVersion(ApiVersion.V3)
             .build();
 
+    /**
+     * Ends quiet streams to a dead machine after 90 s, since they have no idle timeout. HTTP/2 pings are no alternative,
+     * because gRPC servers disconnect clients that send them this often.
+     */
+    private static final TcpKeepalive KEEPALIVE = TcpKeepalive.newBuilder()
+            .setKeepaliveTime(UInt32Value.of(60))
+            .setKeepaliveInterval(UInt32Value.of(10))
+            .setKeepaliveProbes(UInt32Value.of(3))
+            .build();
+
+    /** Envoy's default. Even a few calls need many connections, because each worker thread has its own to each peer. */
+    private static final int HTTP_CONNECTION_LIMIT_MIN = 1_024;
+
     private EnvoyClusters() {}
 
     /**
      * Builds a cluster. It holds as few settings as possible, because Envoy closes a cluster's connections whenever it
      * changes.
      */
-    static ByteString cluster(String name, ServiceProtocol protocol, @Nullable TransportSocket tls) {
+    static ByteString cluster(String name, Service service, ServiceProtocol protocol, @Nullable TransportSocket tls) {
         Cluster.Builder cluster = Cluster.newBuilder()
                 .setName(name)
                 .setType(Cluster.DiscoveryType.EDS)
                 .setEdsClusterConfig(Cluster.EdsClusterConfig.newBuilder().setEdsConfig(ADS_CONFIG_SOURCE))
-                .setLbPolicy(Cluster.LbPolicy.ROUND_ROBIN);
+                .setLbPolicy(Cluster.LbPolicy.ROUND_ROBIN)
+                .setConnectTimeout(Durations.fromMillis(CallPolicy.connectTimeoutMs(service)))
+                .setCircuitBreakers(circuitBreakers(service, protocol));
+        cluster.getUpstreamConnectionOptionsBuilder().setTcpKeepalive(KEEPALIVE);
         if (tls != null) {
             cluster.setTransportSocket(tls);
         }
@@ -70,6 +91,18 @@ final class EnvoyClusters {
                         HttpProtocolOptions.getDescriptor().getFullName(), Any.pack(http.build()))
                 .build()
                 .toByteString();
+    }
+
+    /** Sets the limits together, because a call may first wait for a connection, and in HTTP/1.1 needs its own. */
+    private static CircuitBreakers.Builder circuitBreakers(Service service, ServiceProtocol protocol) {
+        int calls = CallPolicy.maxConcurrentCalls(service);
+        int connections = protocol == ServiceProtocol.TCP ? calls : Math.max(calls, HTTP_CONNECTION_LIMIT_MIN);
+        return CircuitBreakers.newBuilder()
+                .addThresholds(CircuitBreakers.Thresholds.newBuilder()
+                        .setMaxRequests(UInt32Value.of(calls))
+                        .setMaxPendingRequests(UInt32Value.of(calls))
+                        .setMaxConnections(UInt32Value.of(connections))
+                        .setMaxRetries(UInt32Value.of(CallPolicy.maxConcurrentRetries(service))));
     }
 
     /**

@@ -12,6 +12,7 @@ import io.envoyproxy.envoy.config.listener.v3.Listener;
 import io.envoyproxy.envoy.config.route.v3.RouteConfiguration;
 import io.envoyproxy.envoy.extensions.filters.http.router.v3.Router;
 import io.envoyproxy.envoy.extensions.filters.network.http_connection_manager.v3.HttpConnectionManager;
+import io.envoyproxy.envoy.extensions.retry.host.previous_hosts.v3.PreviousHostsPredicate;
 import io.envoyproxy.envoy.extensions.transport_sockets.tls.v3.UpstreamTlsContext;
 import io.envoyproxy.envoy.extensions.upstreams.http.v3.HttpProtocolOptions;
 import io.envoyproxy.pgv.validate.Validate;
@@ -26,6 +27,7 @@ final class EnvoyRules {
             Listener.getDefaultInstance(),
             RouteConfiguration.getDefaultInstance(),
             HttpConnectionManager.getDefaultInstance(),
+            PreviousHostsPredicate.getDefaultInstance(),
             Router.getDefaultInstance(),
             UpstreamTlsContext.getDefaultInstance(),
             HttpProtocolOptions.getDefaultInstance());

@@ -106,6 +106,34 @@ final class ServiceFields {
     @Nullable
     List<String> retryOn;
 
+    @Option(
+            names = "--connect-timeout",
+            paramLabel = "DURATION",
+            description = "How long Envoy waits for a connection. Default: 5s, or down to 1s so that retries fit.")
+    @Nullable
+    String connectTimeout;
+
+    @Option(
+            names = "--max-concurrent-calls",
+            paramLabel = "COUNT",
+            description = "How many calls each Envoy may have open at once. Default: 1024.")
+    @Nullable
+    Integer maxConcurrentCalls;
+
+    @Option(
+            names = "--max-concurrent-retries",
+            paramLabel = "COUNT",
+            description = "How many calls each Envoy may retry at once. Default: a quarter of the limit on calls.")
+    @Nullable
+    Integer maxConcurrentRetries;
+
+    @Option(
+            names = "--host-header",
+            paramLabel = "HOST",
+            description = "The Host header that Envoy sends. Default: the TLS server name, or the caller's header.")
+    @Nullable
+    String hostHeader;
+
     @Option(names = "--tls", description = "Make Envoy call the peers over TLS. The other --tls options imply this.")
     boolean tls;
 
@@ -190,6 +218,13 @@ final class ServiceFields {
             service.setTimeout(Durations.fromMillis(
                     OptionValues.duration("--call-timeout", timeout).toMillis()));
         }
+        if (connectTimeout != null) {
+            service.setConnectTimeout(Durations.fromMillis(
+                    OptionValues.duration("--connect-timeout", connectTimeout).toMillis()));
+        }
+        Optional.ofNullable(maxConcurrentCalls).ifPresent(service::setMaxConcurrentCalls);
+        Optional.ofNullable(maxConcurrentRetries).ifPresent(service::setMaxConcurrentRetries);
+        Optional.ofNullable(hostHeader).ifPresent(service::setHostHeader);
         Optional.ofNullable(retries).ifPresent(service::setRetries);
         if (retryOn != null) {
             service.clearRetryOn().addAllRetryOn(retryOn);
