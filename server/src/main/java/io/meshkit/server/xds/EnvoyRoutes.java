@@ -66,14 +66,11 @@ final class EnvoyRoutes {
 
     /**
      * Builds a route configuration with only the service's virtual host.
-     *
-     * @param defaultHostHeader the Host header to send if the service sets none; empty to forward the caller's
      */
-    static ByteString virtualHost(
-            Routing routing, ServiceProtocol protocol, List<String> domains, String defaultHostHeader) {
+    static ByteString virtualHost(Routing routing, ServiceProtocol protocol, List<String> domains) {
         String service = routing.service().getName();
         // A shard has only one holder, so its route, of which there can be thousands, omits the choice of another peer.
-        RouteAction shardAction = action(routing.service(), protocol, defaultHostHeader);
+        RouteAction shardAction = action(routing.service(), protocol);
         RouteAction action = withRetriesOnOtherPeers(shardAction);
         VirtualHost.Builder host = VirtualHost.newBuilder().setName(service).addAllDomains(domains);
         routing.peerByShard()
@@ -132,7 +129,7 @@ final class EnvoyRoutes {
                 .build();
     }
 
-    private static RouteAction action(Service service, ServiceProtocol protocol, String defaultHostHeader) {
+    private static RouteAction action(Service service, ServiceProtocol protocol) {
         // The timeout is zero (disabled) if the service has none, because Envoy's default would end every stream after
         // 15 s.
         RouteAction.Builder action = RouteAction.newBuilder().setTimeout(service.getTimeout());
@@ -144,9 +141,8 @@ final class EnvoyRoutes {
             // By default, Envoy ends a call after five quiet minutes, even a gRPC stream or one with a longer timeout.
             action.setIdleTimeout(Durations.ZERO);
         }
-        String hostHeader = service.getHostHeader().isEmpty() ? defaultHostHeader : service.getHostHeader();
-        if (!hostHeader.isEmpty()) {
-            action.setHostRewriteLiteral(hostHeader);
+        if (!service.getHostHeader().isEmpty()) {
+            action.setHostRewriteLiteral(service.getHostHeader());
         }
         if (service.getRetries() > 0) {
             action.getRetryPolicyBuilder()

@@ -48,10 +48,8 @@ final class ServiceResources {
         // Lower-cases the name, because Envoy ignores the case of domains and rejects all routes if two virtual hosts
         // share a domain. Of services whose names differ only in case, only one has a host name.
         String host = ServiceRules.dnsName(name);
-        // These callers must send the service's name as their Host header, but a TLS server expects its own name.
-        String serverName = service().getTls().getServerName();
-        this.hostByName = Suppliers.memoize(() ->
-                resolution.hasHostName() ? buildVirtualHost(List.of(host, host + ":*"), serverName) : ByteString.EMPTY);
+        this.hostByName = Suppliers.memoize(
+                () -> resolution.hasHostName() ? buildVirtualHost(List.of(host, host + ":*")) : ByteString.EMPTY);
         // The empty subset name gives the service's default cluster.
         addCluster("");
         service().getSubsetsList().forEach(subset -> addCluster(subset.getName()));
@@ -78,10 +76,10 @@ final class ServiceResources {
      * Builds the virtual host. A TCP service has none, because Envoy reaches it through a listener that the user
      * configures.
      */
-    private ByteString buildVirtualHost(List<String> domains, String defaultHostHeader) {
+    private ByteString buildVirtualHost(List<String> domains) {
         return resolution.protocol() == ServiceProtocol.TCP
                 ? ByteString.EMPTY
-                : EnvoyRoutes.virtualHost(routing, resolution.protocol(), domains, defaultHostHeader);
+                : EnvoyRoutes.virtualHost(routing, resolution.protocol(), domains);
     }
 
     Service service() {
@@ -169,7 +167,7 @@ final class ServiceResources {
                         key.name(),
                         resolution.priorities(clusters.getOrDefault(key.name(), List.of()), key.clientLocation()));
             case LISTENER -> EnvoyRoutes.listener(name);
-            case ROUTES -> EnvoyRoutes.emptyRouteConfiguration(name).concat(buildVirtualHost(List.of("*"), ""));
+            case ROUTES -> EnvoyRoutes.emptyRouteConfiguration(name).concat(buildVirtualHost(List.of("*")));
         };
     }
 }

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks the settings that override Envoy's defaults. ADR-0033 gives the reason for each. */
 class ServiceResourcesTest {
@@ -105,18 +106,14 @@ class ServiceResourcesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "'',          '',           '',           ''",
-        "api.example, '',           api.example,  ''",
-        "api.example, example:8443, example:8443, example:8443"
-    })
-    void hostHeader_defaultsToTheServerName_whereTheHostSelectsTheService(
-            String serverName, String configured, String inAllServices, String inOwnRoutes) throws Exception {
-        service.setHostHeader(configured).getTlsBuilder().setServerName(serverName);
+    @ValueSource(strings = {"", "example:8443"})
+    void hostHeader_isReplacedOnlyOnRequest(String configured) throws Exception {
+        service.setHostHeader(configured).getTlsBuilder().setServerName("api.example");
 
-        RouteConfiguration allServices = RouteConfiguration.parseFrom(resources().hostByName());
-        assertThat(firstRoute(allServices).getHostRewriteLiteral()).isEqualTo(inAllServices);
-        assertThat(firstRoute().getHostRewriteLiteral()).isEqualTo(inOwnRoutes);
+        RouteConfiguration allServices =
+                RouteConfiguration.parseFrom(resources().hostByName());
+        assertThat(firstRoute(allServices).getHostRewriteLiteral()).isEqualTo(configured);
+        assertThat(firstRoute().getHostRewriteLiteral()).isEqualTo(configured);
     }
 
     @Test

@@ -130,7 +130,7 @@ final class ServiceFields {
     @Option(
             names = "--host-header",
             paramLabel = "HOST",
-            description = "The Host header that Envoy sends. Default: the TLS server name, or the caller's header.")
+            description = "The Host header that Envoy sends. Default: the caller's header.")
     @Nullable
     String hostHeader;
 
