@@ -590,3 +590,21 @@ tests:
         eval_time: 15m
         exp_samples:
           - {labels: '{alertname="MeshkitLogSlow", instance="a"}', value: 1}
+
+  - name: a cluster cannot fail over, and then does
+    interval: 1m
+    input_series:
+      - {series: 'meshkit_cluster_failovers_blocked{job="meshkit", instance="a"}', values: '0+0x4 1+0x4 0+0x30'}
+      - {series: 'meshkit_cluster_failovers_total{job="meshkit", instance="a"}', values: '0+0x10 1+0x29'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"MeshkitClusterFail.*"})
+        eval_time: 8m
+        exp_samples:
+          - {labels: '{alertname="MeshkitClusterFailoverBlocked"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"MeshkitClusterFail.*"})
+        eval_time: 13m
+        exp_samples:
+          - {labels: '{alertname="MeshkitClusterFailedOver"}', value: 1}
+      - expr: count by (alertname) (ALERTS{alertstate="firing", alertname=~"MeshkitClusterFail.*"})
+        eval_time: 35m
+        exp_samples: []

@@ -88,6 +88,19 @@ groups:
         annotations:
           summary: So many peers of {{ $labels.job }} stopped sending keep-alives at once that the mass-expiry guard keeps them from expiring
           runbook_url: docs/alerts.md#meshkitexpiryguardengaged
+      - alert: MeshkitClusterFailedOver
+        expr: sum by (job) (increase(meshkit_cluster_failovers_total[15m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: A cluster of {{ $labels.job }} has failed over automatically
+          runbook_url: docs/alerts.md#meshkitclusterfailedover
+      - alert: MeshkitClusterFailoverBlocked
+        expr: max by (job) (meshkit_cluster_failovers_blocked) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: An active cluster of {{ $labels.job }} has no healthy peer, and cannot fail over automatically
+          runbook_url: docs/alerts.md#meshkitclusterfailoverblocked
 
   - name: meshkit-replication
     rules:

@@ -2,6 +2,7 @@ package io.meshkit.domain;
 
 import io.meshkit.domain.access.SystemHandlers;
 import io.meshkit.domain.audit.AuditQueries;
+import io.meshkit.domain.failover.FailoverHandler;
 import io.meshkit.domain.kernel.RecordHandler;
 import io.meshkit.domain.leases.SettleLeasesHandler;
 import io.meshkit.domain.records.HandlerTable;
@@ -22,6 +23,7 @@ final class Handlers {
         ALL.addMutation(new SettleLeasesHandler());
         ALL.addMutations(SystemHandlers.all());
         ALL.addMutations(UpkeepHandlers.all());
+        ALL.addMutation(FailoverHandler.HANDLER);
         ALL.addMutation(new RestoreHandler());
         ALL.addMutation(new RecoverHandler());
         ALL.addMutation(new TransactHandler(operation -> (RecordHandler<?, ?>) ALL.mutation(operation)));

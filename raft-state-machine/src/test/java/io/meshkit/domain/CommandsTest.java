@@ -28,6 +28,7 @@ import io.meshkit.v1.DeleteLeadershipRequest;
 import io.meshkit.v1.DropCredentialCopiesRequest;
 import io.meshkit.v1.EndExperimentRequest;
 import io.meshkit.v1.Experiments;
+import io.meshkit.v1.FailOverClusterRequest;
 import io.meshkit.v1.FinishDrainRequest;
 import io.meshkit.v1.ForgetExpiredRequest;
 import io.meshkit.v1.GetPeerRequest;
@@ -81,6 +82,7 @@ class CommandsTest {
             CompactJournalRequest.getDescriptor(),
             ForgetExpiredRequest.getDescriptor(),
             RemoveLeftPeersRequest.getDescriptor(),
+            FailOverClusterRequest.getDescriptor(),
             RewindLogTimeRequest.getDescriptor(),
             MoveDeadlinesRequest.getDescriptor(),
             SetPeerLimitRequest.getDescriptor(),

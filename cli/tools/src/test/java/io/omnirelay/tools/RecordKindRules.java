@@ -50,6 +50,11 @@ final class RecordKindRules {
             "RestoreHandler",
             "RestoredRecords",
             "SettleLeasesHandler",
+            // These fail a cluster over, depending on its peers and on the action policies.
+            "ClusterHealth",
+            "FailoverHandler",
+            "FailoverMonitor",
+            "FailoverRules",
             // These narrow a watch by the indexes of shards.
             "WatchRows",
             "WatchTopics");

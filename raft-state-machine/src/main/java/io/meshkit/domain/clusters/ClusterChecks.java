@@ -13,6 +13,10 @@ import java.util.List;
  */
 final class ClusterChecks {
     private static final List<String> TRANSPORTS = List.of("http3", "http2", "grpc");
+    /** The leader checks the peers about once a second, and a failover must rest on several checks. */
+    private static final long UNHEALTHY_FOR_MS_MIN = 5_000;
+
+    private static final long DAY_MS = 86_400_000;
 
     private ClusterChecks() {}
 
@@ -54,7 +58,17 @@ final class ClusterChecks {
             var policy = cluster.getFailoverPolicy();
             check.known("cluster.failoverPolicy.mode", policy.getMode())
                     .ids("cluster.failoverPolicy.targets", policy.getTargetsList())
-                    .duration("cluster.failoverPolicy.maxLag", policy.getMaxLag());
+                    .duration("cluster.failoverPolicy.maxLag", policy.getMaxLag())
+                    .duration("cluster.failoverPolicy.cooldown", policy.getCooldown(), 0, DAY_MS);
+            if (policy.hasUnhealthyFor()) {
+                check.duration(
+                        "cluster.failoverPolicy.unhealthyFor", policy.getUnhealthyFor(), UNHEALTHY_FOR_MS_MIN, DAY_MS);
+            }
+            check.that(
+                    policy.getTargetsCount() > 0 || !ClusterKind.failsOverAutomatically(cluster),
+                    "cluster.failoverPolicy.targets",
+                    "automatic failover has no target",
+                    "name at least one cluster that can take over");
             checkNoSelfReference("cluster.failoverPolicy.targets", policy.getTargetsList(), cluster, check);
         }
     }

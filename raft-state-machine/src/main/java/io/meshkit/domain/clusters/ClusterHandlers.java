@@ -2,11 +2,15 @@ package io.meshkit.domain.clusters;
 
 import static io.meshkit.domain.clusters.ClusterKind.CLUSTER;
 
+import com.google.protobuf.Message;
+import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.clusters.ClusterTransitions.Rpc;
 import io.meshkit.domain.kernel.CommandContext;
 import io.meshkit.domain.kernel.CommandHandler;
 import io.meshkit.domain.kernel.Decision;
 import io.meshkit.domain.kernel.RecordHandler;
+import io.meshkit.domain.kernel.Requests;
+import io.meshkit.domain.kernel.Topology;
 import io.meshkit.domain.peers.PeerKind;
 import io.meshkit.domain.rows.IndexScans;
 import io.meshkit.domain.validation.Check;
@@ -24,6 +28,7 @@ import io.meshkit.v1.ErrorDetail;
 import io.meshkit.v1.PromoteClusterRequest;
 import io.meshkit.v1.UpdateClusterRequest;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -103,21 +108,27 @@ public final class ClusterHandlers {
 
     private static Decision<Cluster> create(
             CommandContext context, CreateClusterRequest request, @Nullable Cluster current) {
-        Cluster requestedCluster = request.getCluster();
+        Cluster requestedCluster =
+                request.getCluster().toBuilder().clearFailedOverAt().build();
         if (current != null) {
             // Creating an identical cluster again is a no-op, so that an import can be retried.
-            Cluster recreatedCluster = withDefaultState(requestedCluster).toBuilder()
+            Cluster.Builder recreatedCluster = withDefaultState(requestedCluster).toBuilder()
                     .setChangeKind(current.getChangeKind())
-                    .setFailoverEpoch(current.getFailoverEpoch())
-                    .build();
-            return CLUSTER.sameContent(current, recreatedCluster)
-                    ? Decision.put(recreatedCluster)
+                    .setFailoverEpoch(current.getFailoverEpoch());
+            if (current.hasFailedOverAt()) {
+                recreatedCluster.setFailedOverAt(current.getFailedOverAt());
+            }
+            return CLUSTER.sameContent(current, recreatedCluster.build())
+                    ? Decision.put(recreatedCluster.build())
                     : Decision.refuse(Errors.alreadyExists(
                             "cluster", current.getId(), current.getMeta().getModRevision(), "update it instead"));
         }
-        ErrorDetail dependencyError = checkDependenciesExist(context, requestedCluster);
-        if (dependencyError != null) {
-            return Decision.refuse(dependencyError);
+        ErrorDetail error = checkDependenciesExist(context, requestedCluster);
+        if (error == null) {
+            error = checkMayAutomateFailover(context, requestedCluster);
+        }
+        if (error != null) {
+            return Decision.refuse(error);
         }
         Cluster.Builder cluster =
                 withDefaultState(requestedCluster).toBuilder().clearChangeKind().clearFailoverEpoch();
@@ -179,6 +190,9 @@ public final class ClusterHandlers {
         }
         if (error == null) {
             error = checkDependenciesExist(context, cluster.build());
+        }
+        if (error == null && !cluster.getFailoverPolicy().equals(current.getFailoverPolicy())) {
+            error = checkMayAutomateFailover(context, cluster.build());
         }
         if (error != null) {
             return Decision.refuse(error);
@@ -273,6 +287,50 @@ public final class ClusterHandlers {
         return expectedEpoch == 0 || expectedEpoch == context.failoverEpoch()
                 ? null
                 : Errors.staleFence("the mesh's failover epoch", expectedEpoch, context.failoverEpoch());
+    }
+
+    /**
+     * Checks a new policy for automatic failover. The registry will act on it with its own rights, so the caller must
+     * be allowed to make the same failover by hand.
+     */
+    private static @Nullable ErrorDetail checkMayAutomateFailover(CommandContext context, Cluster cluster) {
+        if (!ClusterKind.failsOverAutomatically(cluster)) {
+            return null;
+        }
+        Topology topology = Topology.of(context.view());
+        ErrorDetail error = checkParticipant(context, topology, DemoteClusterRequest.getDefaultInstance(), cluster);
+        for (String id : cluster.getFailoverPolicy().getTargetsList()) {
+            if (error == null) {
+                // A target may be created later. Until then it has no labels that could grant the right.
+                Cluster target = Objects.requireNonNullElse(
+                        CLUSTER.get(context.view(), CLUSTER.ref(id)),
+                        Cluster.newBuilder().setId(id).build());
+                error = checkParticipant(context, topology, PromoteClusterRequest.getDefaultInstance(), target);
+            }
+        }
+        return error;
+    }
+
+    private static @Nullable ErrorDetail checkParticipant(
+            CommandContext context, Topology topology, Message operation, Cluster cluster) {
+        if (context.authority().checkAccess(operation, CLUSTER.refOf(cluster), cluster, context.timeMs()) != null) {
+            return Errors.ofField(
+                    ErrorCode.FORBIDDEN,
+                    "cluster.failoverPolicy",
+                    "automatic failover requires the right to call " + Requests.rpcName(operation) + " on cluster "
+                            + cluster.getId() + ", which " + context.principal() + " lacks",
+                    "ask an administrator to grant it, or to set the policy");
+        }
+        return topology.region(cluster.getId()).isEmpty()
+                ? null
+                : Errors.precondition(
+                        describeRegionRule(cluster.getId()),
+                        "use the mode manual, and fail over with: omnirelay mesh clusters promote REGION");
+    }
+
+    /** Explains why the cluster of a region takes no part in automatic failover. */
+    public static String describeRegionRule(String id) {
+        return id + " is a region, and failover between regions is always an operator's decision";
     }
 
     private static @Nullable ErrorDetail checkDependenciesExist(CommandContext context, Cluster cluster) {

@@ -8,6 +8,7 @@ import io.meshkit.domain.validation.DomainLimits;
 import io.meshkit.storage.KeyWriter;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
+import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.RegistryRecord;
 import io.meshkit.v1.ReplicationScope;
 import java.util.ArrayList;
@@ -29,7 +30,8 @@ public final class ClusterKind extends AbstractRecordKind<Cluster> {
                 Cluster::getMeta,
                 (cluster, meta) -> cluster.toBuilder().setMeta(meta).build(),
                 RegistryRecord.Builder::setCluster,
-                OnRestore.replace(RowKeys.CLUSTERS_BY_DEPENDENCY, RowKeys.CLUSTERS_BY_STATE));
+                OnRestore.replace(
+                        RowKeys.CLUSTERS_BY_DEPENDENCY, RowKeys.CLUSTERS_BY_STATE, RowKeys.CLUSTERS_MONITORED));
     }
 
     @Override
@@ -57,6 +59,22 @@ public final class ClusterKind extends AbstractRecordKind<Cluster> {
                 .toBytes();
     }
 
+    /** Returns true if the cluster's policy enables automatic failover. The mode alone does not. */
+    public static boolean failsOverAutomatically(Cluster cluster) {
+        return cluster.getFailoverPolicy().getMode() == FailoverMode.FAILOVER_MODE_AUTOMATIC
+                && cluster.getFailoverPolicy().hasUnhealthyFor();
+    }
+
+    /** Returns true if the leader monitors the cluster's peers in order to fail it over. */
+    public static boolean isMonitored(Cluster cluster) {
+        return cluster.getState() == ClusterState.CLUSTER_STATE_ACTIVE && failsOverAutomatically(cluster);
+    }
+
+    /** Returns the key prefix of the index rows of the monitored clusters; the cluster's id follows. */
+    public static byte[] monitoredPrefix() {
+        return new KeyWriter().tag(RowKeys.CLUSTERS_MONITORED).toBytes();
+    }
+
     @Override
     public List<byte[]> indexKeys(Cluster cluster) {
         List<byte[]> keys = new ArrayList<>();
@@ -65,6 +83,12 @@ public final class ClusterKind extends AbstractRecordKind<Cluster> {
                 .tag(cluster.getState().getNumber())
                 .text(cluster.getId())
                 .toBytes());
+        if (isMonitored(cluster)) {
+            keys.add(new KeyWriter()
+                    .tag(RowKeys.CLUSTERS_MONITORED)
+                    .text(cluster.getId())
+                    .toBytes());
+        }
         for (String dependency : new TreeSet<>(cluster.getDependenciesList())) {
             keys.add(new KeyWriter()
                     .tag(RowKeys.CLUSTERS_BY_DEPENDENCY)

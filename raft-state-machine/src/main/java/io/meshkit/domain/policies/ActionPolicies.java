@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * <p>This class finds the policies that match a change, and evaluates whether the command meets their requirements.
  * Immutable.
  */
-final class ActionPolicies implements Policies {
+public final class ActionPolicies implements Policies {
     private static final String WILDCARD = "*";
 
     private final TreeMap<String, ActionPolicy> byId = new TreeMap<>();
@@ -40,6 +40,16 @@ final class ActionPolicies implements Policies {
         ActionPolicies policies = new ActionPolicies();
         ACTION_POLICY.forEach(view, policy -> policies.byId.put(policy.getId(), policy));
         return policies;
+    }
+
+    /** Returns true if the policy requires an approval for the RPC on the cluster's record. */
+    public static boolean requiresApproval(ActionPolicy policy, String rpcName, String cluster) {
+        return policy.getRequiredApprovals() > 0 && matchesRecord(policy, "", cluster) && matchesRpc(policy, rpcName);
+    }
+
+    private static boolean matchesRecord(ActionPolicy policy, String namespace, String cluster) {
+        return (policy.getNamespacesCount() == 0 || policy.getNamespacesList().contains(namespace))
+                && (policy.getClustersCount() == 0 || policy.getClustersList().contains(cluster));
     }
 
     /** Returns true if the policy names the RPC, exactly or by its prefix. */
@@ -67,9 +77,7 @@ final class ActionPolicies implements Policies {
     public void collectMatching(
             String rpcName, String commandRpcName, String namespace, String cluster, SortedSet<String> ids) {
         for (ActionPolicy policy : byId.values()) {
-            if ((policy.getNamespacesCount() == 0 || policy.getNamespacesList().contains(namespace))
-                    && (policy.getClustersCount() == 0
-                            || policy.getClustersList().contains(cluster))
+            if (matchesRecord(policy, namespace, cluster)
                     && (matchesRpc(policy, rpcName) || matchesRpc(policy, commandRpcName))) {
                 ids.add(policy.getId());
             }

@@ -151,7 +151,8 @@ public final class RegionStates {
         return acceptsWrites(row) || !PEER.isReplicated(row.getScope(), id);
     }
 
-    private static boolean acceptsWrites(RegionRow row) {
+    /** Returns true if this region may change replicated records now. */
+    public static boolean acceptsWrites(RegionRow row) {
         return !followsAnotherRegion(row) && !row.getFenced() && !row.getWritesStopped();
     }
 

@@ -53,11 +53,15 @@ public final class IndexScans {
         List<String> names = new ArrayList<>();
         try (Cursor cursor = view.scan(Tables.INDEX, prefix, Keys.prefixEnd(prefix))) {
             while (cursor.next()) {
-                byte[] key = cursor.key();
-                names.add(new KeyReader(Arrays.copyOfRange(key, prefix.length, key.length)).text());
+                names.add(name(cursor.key(), prefix));
             }
         }
         return names;
+    }
+
+    /** Returns the name that follows the prefix in the key of an index row. */
+    public static String name(byte[] key, byte[] prefix) {
+        return new KeyReader(Arrays.copyOfRange(key, prefix.length, key.length)).text();
     }
 
     /** Returns the names that expire before that time, in order, from an index whose keys are expiry and name. */

@@ -61,6 +61,8 @@ public final class RowKeys {
     public static final int PEERS_BY_DEPARTURE = 11;
     /** Key: label key, label value, shard. */
     public static final int SHARDS_BY_LABEL = 12;
+    /** The active clusters that fail over automatically. */
+    public static final int CLUSTERS_MONITORED = 13;
 
     /** Key: subject type (principal or group), subject, role binding id. */
     public static final int BINDINGS_BY_SUBJECT = 20;

@@ -44,6 +44,7 @@ final class StoredTimes {
                 "RestoreRow.settled_at_ms");
         declare(
                 Kind.START,
+                "Cluster.failed_over_at",
                 "Experiment.started_at",
                 "PeerLease.granted_at",
                 "RebalanceMove.started_at",

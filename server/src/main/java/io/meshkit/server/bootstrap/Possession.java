@@ -27,7 +27,7 @@ final class Possession {
             throw new RegistryException(RegistryException.detail(
                             ErrorCode.FORBIDDEN,
                             "the request is not signed by the requested key for this quorum and this " + credentialType,
-                            "sign the five lines that docs/reference/security.md shows, with the key of the certificate request")
+                            "sign the five lines that docs/reference/api.md#proof-of-possession shows, with the key of the certificate request")
                     .setField(field)
                     .build());
         }

@@ -86,9 +86,13 @@ final class HeldLeases {
                 term,
                 table.size() - suspectCount,
                 suspectCount,
-                guard.engagedAtMs() > 0 ? table.overduePeerLeases().size() : 0,
+                isGuardEngaged() ? table.overduePeerLeases().size() : 0,
                 guard.engagedAtMs(),
                 guard.expiriesMax(table.peerLeaseCount()));
+    }
+
+    boolean isGuardEngaged() {
+        return guard.engagedAtMs() > 0;
     }
 
     /** Lets the overdue peer leases expire although the guard is blocking them, at an operator's request. */
@@ -190,7 +194,7 @@ final class HeldLeases {
         }
         boolean anyReleased = false;
         if (mayExpireAnyPeer()) {
-            boolean guardEngaged = guard.engagedAtMs() > 0;
+            boolean guardEngaged = isGuardEngaged();
             for (HeldLease lease : List.copyOf(table.overduePeerLeases().values())) {
                 boolean isReleased = guard.isReleased(lease.id());
                 if (lease.isIdle() && lease.isDue(now) && (!guardEngaged || isReleased)) {

@@ -209,6 +209,11 @@ public final class Lessor implements ApplyListener {
         }
     }
 
+    /** Returns true if this node manages the leases in the term, and the {@link ExpiryGuard} is not engaged. */
+    public synchronized boolean expiresLeasesIn(long term) {
+        return loadedTerm == term && !trackedLeases.isGuardEngaged();
+    }
+
     /** Returns statistics of the leases that this leader tracks. */
     public synchronized LeaseCounts counts() {
         return trackedLeases.counts(loadedTerm);

@@ -74,6 +74,10 @@ final class StateFamilies {
             counter("meshkit_lease_suspects_total", "Peers that the node, as the leader, has marked suspect."),
             counter("meshkit_lease_expiries_total", "Leases that the node, as the leader, has expired."),
             gauge("meshkit_lease_expiry_guard_engaged", "1 while the mass-expiry guard holds leases (leader only)."),
+            counter("meshkit_cluster_failovers_total", "Automatic failovers that the node has made as the leader."),
+            gauge(
+                    "meshkit_cluster_failovers_blocked",
+                    "Clusters without a healthy peer whose automatic failover is blocked (leader only)."),
             counter("mesh_leadership_transitions_total", "Changes of leader in any scope."),
             histogram("mesh_leadership_election_duration_seconds", "How long a scope had no leader before an election.")
                     .withFormerName(

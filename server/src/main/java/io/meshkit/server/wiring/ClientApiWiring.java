@@ -41,6 +41,7 @@ public final class ClientApiWiring {
                 new FeatureContext(node, clientState, nodeServices, memberClients, fatalHandler);
         LeaseFeature.register(featureContext);
         RebalanceFeature.register(featureContext);
+        FailoverFeature.register(featureContext);
         CertificateFeature.register(featureContext);
         ReplicationFeature.register(featureContext);
         AccessFeature.register(featureContext);

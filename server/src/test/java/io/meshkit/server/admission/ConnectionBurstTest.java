@@ -54,10 +54,10 @@ class ConnectionBurstTest {
                 try (Rest rest = new Rest(quorum, node)) {
                     register(quorum.channel(node));
                     beginHandshakes(quorum.member(node));
-                    Await.until(() -> metric(rest, PENDING) == ConnectionBurst.HANDSHAKES_MIN);
+                    Await.until(() -> rest.metric(PENDING) == ConnectionBurst.HANDSHAKES_MIN);
 
                     register(quorum.channel(node));
-                    assertThat(metric(rest, LINGERED))
+                    assertThat(rest.metric(LINGERED))
                             .as("on an older connection")
                             .isZero();
 
@@ -69,10 +69,10 @@ class ConnectionBurstTest {
                     } finally {
                         fresh.shutdownNow();
                     }
-                    assertThat(metric(rest, LINGERED)).isEqualTo(ConnectionBurst.REGISTRATIONS_PER_CONNECTION);
+                    assertThat(rest.metric(LINGERED)).isEqualTo(ConnectionBurst.REGISTRATIONS_PER_CONNECTION);
 
                     endHandshakes();
-                    Await.until(() -> metric(rest, PENDING) == 0);
+                    Await.until(() -> rest.metric(PENDING) == 0);
                 }
             }
         }
@@ -102,15 +102,5 @@ class ConnectionBurstTest {
                         .getPeer()
                         .getId())
                 .isEqualTo(id);
-    }
-
-    private static long metric(Rest rest, String name) throws Exception {
-        return rest.call(ADMIN_TOKEN, "GET", "/metrics", "")
-                .body()
-                .lines()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
-                .findFirst()
-                .orElseThrow();
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param error null if the call has not failed
  */
 record Answer(List<Message> messages, ErrorDetail error) {
-    /** The threat model in docs/reference/security.md has the same list. */
+    /** The threat model in docs/reference/security.md summarizes this list. */
     private static final Set<String> MAY_DIFFER = Set.of(
             // Revisions count the changes of all teams.
             "revision",

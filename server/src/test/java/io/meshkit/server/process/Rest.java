@@ -136,6 +136,17 @@ public final class Rest implements AutoCloseable {
         }
     }
 
+    /** Returns the value of a metric without labels. */
+    public long metric(String name) throws Exception {
+        return call(QuorumFiles.ADMIN_TOKEN, "GET", "/metrics", "")
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Override
     public void close() {
         client.close();
