@@ -36,7 +36,7 @@ final class ClusterAdapter extends RecordAdapter {
 
     @Override
     Set<String> outputOnlyFields() {
-        return Set.of("change_kind", "failover_epoch");
+        return Set.of("change_kind", "failover_epoch", "failed_over_at");
     }
 
     @Override
@@ -68,6 +68,13 @@ final class ClusterAdapter extends RecordAdapter {
     @Override
     public @Nullable Message updateRequest(Message desired, Message existing) {
         FieldMask mask = Masks.ofDifference(desired, existing);
+        // A file from before a failover fails anyway, because it cannot promote. It must fail before it has made the
+        // failed cluster a failover target again.
+        if (mask.getPathsList().contains("ready")
+                && state(desired) == ClusterState.CLUSTER_STATE_ACTIVE
+                && state(existing) == ClusterState.CLUSTER_STATE_PASSIVE) {
+            mask = mask.toBuilder().addPaths("state").build();
+        }
         return mask.getPathsCount() == 0 ? null : maskedUpdate((Cluster) desired, mask);
     }
 

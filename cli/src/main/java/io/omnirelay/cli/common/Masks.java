@@ -65,6 +65,10 @@ public final class Masks {
         return this;
     }
 
+    public boolean isEmpty() {
+        return paths.isEmpty();
+    }
+
     /**
      * Returns the mask.
      *

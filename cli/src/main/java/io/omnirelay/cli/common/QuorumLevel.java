@@ -4,6 +4,7 @@ import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.Binding;
+import io.meshkit.v1.Cluster;
 import io.meshkit.v1.GetQuorumStatusRequest;
 import io.meshkit.v1.GrantAccessRequest;
 import io.meshkit.v1.PutRebalancePolicyRequest;
@@ -63,16 +64,17 @@ public final class QuorumLevel {
     }
 
     /**
-     * Throws if a record or write request has a restriction that needs level 4 and the quorum is below it. An earlier
-     * release would report success without enforcing the restriction. Passes if the caller lacks permission to read the
+     * Throws if a record or write request has a restriction or a setting that needs level 4 and the quorum is below it. An earlier
+     * release would report success without applying it. Passes if the caller lacks permission to read the
      * level.
      */
     public static void requireRestrictionsSupported(Session session, Message message) {
         if (usesLevel4Restriction(message) && isBelow(session, LEVEL_4, false)) {
             throw RegistryException.of(
                     ErrorCode.PRECONDITION_FAILED,
-                    "a binding's locks, a service's roles, anyRole and clusters, and a rebalance policy's peerRoles"
-                            + " need feature level " + LEVEL_4,
+                    "a binding's locks, a service's roles, anyRole, clusters and settings for Envoy, a rebalance"
+                            + " policy's peerRoles, and a cluster's unhealthyFor and cooldown need feature level "
+                            + LEVEL_4,
                     FINALIZE_HINT);
         }
     }
@@ -81,7 +83,16 @@ public final class QuorumLevel {
         return switch (message) {
             case Binding binding -> binding.getLocksCount() > 0;
             case RebalancePolicy policy -> policy.getPeerRolesCount() > 0;
-            case Service service -> service.getRolesCount() + service.getClustersCount() > 0 || service.getAnyRole();
+            case Service service ->
+                service.getRolesCount() + service.getClustersCount() > 0
+                        || service.getAnyRole()
+                        || service.hasConnectTimeout()
+                        || service.getMaxConcurrentCalls() != 0
+                        || service.getMaxConcurrentRetries() != 0
+                        || !service.getHostHeader().isEmpty();
+            case Cluster cluster ->
+                cluster.getFailoverPolicy().hasUnhealthyFor()
+                        || cluster.getFailoverPolicy().hasCooldown();
             case GrantAccessRequest grant -> usesLevel4Restriction(grant.getBinding());
             case PutRebalancePolicyRequest put -> usesLevel4Restriction(put.getRebalancePolicy());
             case PutServiceRequest put -> usesLevel4Restriction(put.getService());

@@ -115,11 +115,12 @@ public final class CertificateChecks {
         return warningsOrOk(
                 distinctAuthorities.stream()
                         .filter(validity -> validity.expiresSoon(now, CA_EXPIRY_WARNING_PERIOD, CA_LIFETIME_DIVISOR))
-                        .map(validity -> Check.AUTHORITY.warning(
-                                validity.subject(),
-                                validity.describe(now),
-                                "add a new CA to every file that has this one, issue certificates from the new CA,"
-                                        + " then remove the old one: \"To change a CA\" in docs/operations/certificates.md"))
+                        .map(
+                                validity -> Check.AUTHORITY.warning(
+                                        validity.subject(),
+                                        validity.describe(now),
+                                        "add a new CA to every file that has this one, issue certificates from the new CA,"
+                                                + " then remove the old one: \"To change a CA\" in docs/operations/certificates.md"))
                         .toList(),
                 earliestExpiring(distinctAuthorities)
                         .map(validity -> Check.AUTHORITY.ok(validity.subject(), validity.describe(now))));

@@ -14,6 +14,7 @@ public enum Check {
     LAG("A member that is behind answers late and cannot take over."),
     VERSION("Members should run different versions only during an upgrade."),
     REPLICATION("Only a region that follows the primary can take over from it."),
+    FAILOVER("A cluster whose failover mode is automatic is expected to fail over without an operator."),
     RESTORE("Until a restore has finished, the registry refuses all other calls."),
     ACCESS("Somebody must be able to administer the registry."),
     ISOLATION("A limited credential must not get the traffic, the shards or the locks of other teams."),

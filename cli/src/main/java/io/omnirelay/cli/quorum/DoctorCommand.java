@@ -20,6 +20,7 @@ import io.omnirelay.cli.doctor.AddressChecks;
 import io.omnirelay.cli.doctor.CapacityChecks;
 import io.omnirelay.cli.doctor.CertificateFiles;
 import io.omnirelay.cli.doctor.Check;
+import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.doctor.Finding;
 import io.omnirelay.cli.doctor.Finding.Result;
 import io.omnirelay.cli.doctor.IsolationChecks;
@@ -186,6 +187,7 @@ public final class DoctorCommand implements Callable<Integer> {
                 checkCapacity(session);
                 checkIssuers(session);
                 checkIsolation(session);
+                checkFailover(session);
             }
             return view.isServing();
         }
@@ -235,6 +237,14 @@ public final class DoctorCommand implements Callable<Integer> {
             findings.addAll(IsolationChecks.check(session.client()));
         } catch (RegistryException e) {
             findings.add(Check.ISOLATION.unknown("quorum", e.detail().getMessage()));
+        }
+    }
+
+    private void checkFailover(Session session) {
+        try {
+            findings.addAll(FailoverChecks.check(session));
+        } catch (RegistryException e) {
+            findings.add(Check.FAILOVER.unknown("quorum", e.detail().getMessage()));
         }
     }
 

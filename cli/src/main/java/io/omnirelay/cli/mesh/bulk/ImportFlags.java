@@ -6,6 +6,7 @@ import io.omnirelay.cli.common.Interrupt;
 import io.omnirelay.cli.common.OptionValues;
 import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
+import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.file.Records;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.services.RoleNotes;
@@ -138,6 +139,9 @@ final class ImportFlags {
                     // Warn if an imported peer's role, which is also its service name, is invalid or taken in service
                     // discovery.
                     run.roles().forEach(role -> RoleNotes.print(session.client(), role, streams::note));
+                    if (!dryRun) {
+                        FailoverChecks.note(session, run.automaticClusters(), streams::note);
+                    }
                 }
             }
         }

@@ -1,6 +1,5 @@
 package io.omnirelay.cli.mesh.clusters;
 
-import com.google.protobuf.FieldMask;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.ReplicationEndpoint;
@@ -106,13 +105,13 @@ final class ClusterFields {
     }
 
     /** Returns the update mask of the fields that were given, including those given as empty. */
-    FieldMask updateMask(Cluster cluster) {
+    Masks updateMask(Cluster cluster) {
         // The mask has the fields that are set in the cluster, plus each option below that is not null.
         Masks mask = new Masks(cluster);
         mask.add("region", region).add("state", state).add("priority", priority).add("owners", owners);
         mask.add("dependencies", dependencies)
                 .add("replication_endpoints", endpoints)
                 .add("ready", ready);
-        return mask.add("meta.labels", labels).build();
+        return mask.add("meta.labels", labels);
     }
 }

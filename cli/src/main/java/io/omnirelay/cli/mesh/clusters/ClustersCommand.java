@@ -1,9 +1,12 @@
 package io.omnirelay.cli.mesh.clusters;
 
+import com.google.protobuf.Message;
+import io.grpc.MethodDescriptor;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
+import io.meshkit.v1.ClusterMutationResponse;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.ClusterState;
 import io.meshkit.v1.CreateClusterRequest;
@@ -16,7 +19,11 @@ import io.meshkit.v1.PageRequest;
 import io.meshkit.v1.PromoteClusterRequest;
 import io.meshkit.v1.PromoteRegionRequest;
 import io.meshkit.v1.UpdateClusterRequest;
+import io.omnirelay.cli.common.Masks;
+import io.omnirelay.cli.common.QuorumLevel;
+import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
+import io.omnirelay.cli.doctor.FailoverChecks;
 import io.omnirelay.cli.mesh.ListFlags;
 import io.omnirelay.cli.mesh.MeshCommand;
 import io.omnirelay.cli.mesh.MutationFlags;
@@ -25,6 +32,7 @@ import io.omnirelay.cli.mesh.WatchFlag;
 import io.omnirelay.cli.mesh.tables.Tables;
 import io.omnirelay.cli.mesh.watch.WatchedKind;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -114,28 +122,44 @@ public final class ClustersCommand {
     int create(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin ClusterFields fields,
+            @Mixin FailoverFields failover,
             @Mixin MutationFlags flags) {
-        return mesh.mutate(
-                ClusterServiceGrpc.getCreateClusterMethod(),
-                CreateClusterRequest.newBuilder()
-                        .setCluster(fields.toCluster(id, mesh.streams()))
-                        .build(),
-                flags);
+        CreateClusterRequest.Builder request =
+                CreateClusterRequest.newBuilder().setCluster(fields.toCluster(id, mesh.streams()));
+        failover.applyTo(request.getClusterBuilder());
+        return write(ClusterServiceGrpc.getCreateClusterMethod(), request.build(), request.getCluster(), flags);
     }
 
     @Command(description = "Updates the specified fields of a cluster. Requires --ticket.")
     int update(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin ClusterFields fields,
+            @Mixin FailoverFields failover,
             @Mixin MutationFlags flags) {
         Cluster cluster = fields.toCluster(id, mesh.streams());
-        return mesh.mutate(
-                ClusterServiceGrpc.getUpdateClusterMethod(),
-                UpdateClusterRequest.newBuilder()
-                        .setCluster(cluster)
-                        .setUpdateMask(fields.updateMask(cluster))
-                        .build(),
-                flags);
+        UpdateClusterRequest.Builder request = UpdateClusterRequest.newBuilder().setCluster(cluster);
+        request.addAllMergePaths(failover.applyTo(request.getClusterBuilder()));
+        Masks mask = fields.updateMask(cluster);
+        if (!mask.isEmpty() || request.getMergePathsCount() == 0) {
+            request.setUpdateMask(mask.build());
+        }
+        return write(ClusterServiceGrpc.getUpdateClusterMethod(), request.build(), request.getCluster(), flags);
+    }
+
+    /** Sends the request. If it sets a failover policy, also prints what would keep that policy from working. */
+    private <Q extends Message> int write(
+            MethodDescriptor<Q, ClusterMutationResponse> method, Q request, Cluster givenFields, MutationFlags flags) {
+        try (Session session = mesh.session()) {
+            QuorumLevel.requireRestrictionsSupported(session, givenFields);
+            ClusterMutationResponse response = session.call(method, request, flags.options());
+            mesh.printMutation(method, response);
+            if (givenFields.hasFailoverPolicy()
+                    && FailoverChecks.hasAutomaticMode(response.getCluster())
+                    && !response.getResult().getDryRun()) {
+                FailoverChecks.note(session, Set.of(givenFields.getId()), mesh.streams()::note);
+            }
+        }
+        return 0;
     }
 
     @Command(

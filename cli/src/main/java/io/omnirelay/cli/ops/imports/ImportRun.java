@@ -3,6 +3,8 @@ package io.omnirelay.cli.ops.imports;
 import com.google.protobuf.Message;
 import io.meshkit.api.ErrorCode;
 import io.meshkit.domain.RecordKinds;
+import io.meshkit.v1.Cluster;
+import io.meshkit.v1.FailoverMode;
 import io.meshkit.v1.Peer;
 import io.omnirelay.cli.adapters.RecordAdapter;
 import io.omnirelay.cli.adapters.RecordAdapters;
@@ -45,6 +47,7 @@ public final class ImportRun {
 
     private final Set<Reference> failedRecords = new HashSet<>();
     private final Set<String> peerRoles = new TreeSet<>();
+    private final Set<String> automaticClusters = new TreeSet<>();
     private final CompletableFuture<WriteResult> stopSignal = new CompletableFuture<>();
     private @Nullable RecordAdapter currentKind;
     private boolean unavailable;
@@ -94,6 +97,11 @@ public final class ImportRun {
         return List.copyOf(peerRoles);
     }
 
+    /** Returns the ids of the submitted clusters whose failover mode is automatic. */
+    public Set<String> automaticClusters() {
+        return Set.copyOf(automaticClusters);
+    }
+
     /** Sends a record as soon as the concurrency limit allows. Returns false if the import must stop. */
     private boolean submit(RecordAdapter kind, Message record) {
         if (kind != currentKind) {
@@ -112,6 +120,10 @@ public final class ImportRun {
         }
         if (record instanceof Peer peer && !peer.getRole().isEmpty()) {
             peerRoles.add(peer.getRole());
+        }
+        if (record instanceof Cluster cluster
+                && cluster.getFailoverPolicy().getMode() == FailoverMode.FAILOVER_MODE_AUTOMATIC) {
+            automaticClusters.add(cluster.getId());
         }
         inFlight.add(new PendingWrite(kind, record, send(kind, record), false));
         return true;
