@@ -69,6 +69,25 @@ scenarios:
       - {fault: "partition:one-way", duration: 6s}
     objectives: {checkers: [linearizable], okPercentMin: 50, outageMax: 15s}
 
+  - id: cluster-lost
+    description: The active cluster's peers stop, and its standby takes over automatically.
+    tags: [sandbox]
+    workloads: [standby]
+    rate: 20
+    steps:
+      - {fault: cluster-outage, duration: 20s}
+    objectives: {checkers: [automatic-failover], okPercentMin: 50, outageMax: 15s}
+
+  - id: cluster-kept
+    description: The registry is partitioned for much longer than the failover policy's time, and no cluster fails over.
+    tags: [sandbox]
+    workloads: [standby]
+    rate: 20
+    steps:
+      - {fault: "partition:leader", duration: 45s}
+      - {fault: "partition:one-way", duration: 15s}
+    objectives: {checkers: [automatic-failover], okPercentMin: 30}
+
   - id: membership-surge
     description: Members join, leave and are replaced.
     tags: [sandbox]

@@ -126,6 +126,7 @@ public final class Checkers {
         checkers.put("rbac", List.of(new RevocationChecker()));
         checkers.put("register", List.of(new RegisterChecker(budget)));
         checkers.put("shard", List.of(FencingChecker.ofShards()));
+        checkers.put("standby", List.of(new ClusterFailoverChecker()));
         checkers.put("watch", List.of(new WatchChecker()));
         return checkers;
     }

@@ -42,8 +42,11 @@ record CompositeNemesis(List<Nemesis> nemeses) implements Nemesis {
     }
 
     @Override
-    public boolean needsOwnershipWorkload() {
-        return nemeses.stream().anyMatch(Nemesis::needsOwnershipWorkload);
+    public List<String> requiredWorkloads() {
+        return nemeses.stream()
+                .flatMap(nemesis -> nemesis.requiredWorkloads().stream())
+                .distinct()
+                .toList();
     }
 
     @Override

@@ -50,6 +50,7 @@ public final class Nemeses {
         nemeses.add(TransferNemesis::new);
         nemeses.add(UpgradeNemesis::new);
         nemeses.add(PlanNemesis::new);
+        nemeses.add(ClusterOutageNemesis::new);
         for (WorkerNemesis.Kind kind : WorkerNemesis.Kind.values()) {
             nemeses.add(() -> new WorkerNemesis(kind));
         }
@@ -65,7 +66,8 @@ public final class Nemeses {
     /** Returns the faults that work with any workload and need no earlier version. */
     public static List<String> namesForAnyWorkload() {
         return names().stream()
-                .filter(name -> !name.equals(UPGRADE) && !create(name).needsOwnershipWorkload())
+                .filter(name -> !name.equals(UPGRADE)
+                        && create(name).requiredWorkloads().isEmpty())
                 .toList();
     }
 

@@ -4,6 +4,7 @@ import io.meshkit.jepsen.os.Capability;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.SequencedMap;
 import java.util.Set;
 
@@ -21,9 +22,9 @@ public interface Nemesis {
         return Set.of();
     }
 
-    /** Returns true if the fault requires the shard ownership workload, {@link Nemeses#OWNERSHIP_WORKLOAD}. */
-    default boolean needsOwnershipWorkload() {
-        return false;
+    /** Returns the names of the workloads that create what this fault acts on. */
+    default List<String> requiredWorkloads() {
+        return List.of();
     }
 
     /** Returns true if the fault has lasting effects, so that a test run must not combine it with other faults. */

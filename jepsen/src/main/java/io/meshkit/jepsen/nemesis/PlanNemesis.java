@@ -9,6 +9,7 @@ import io.meshkit.v1.RebalancePlan;
 import io.meshkit.v1.RebalanceServiceGrpc;
 import java.time.Duration;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -59,8 +60,8 @@ final class PlanNemesis implements Nemesis {
     }
 
     @Override
-    public boolean needsOwnershipWorkload() {
-        return true;
+    public List<String> requiredWorkloads() {
+        return List.of(Nemeses.OWNERSHIP_WORKLOAD);
     }
 
     @Override

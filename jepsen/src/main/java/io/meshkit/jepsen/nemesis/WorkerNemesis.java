@@ -57,8 +57,8 @@ record WorkerNemesis(Kind kind) implements Nemesis {
     }
 
     @Override
-    public boolean needsOwnershipWorkload() {
-        return true;
+    public List<String> requiredWorkloads() {
+        return List.of(Nemeses.OWNERSHIP_WORKLOAD);
     }
 
     @Override

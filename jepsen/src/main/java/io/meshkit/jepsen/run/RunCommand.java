@@ -52,6 +52,7 @@ import picocli.CommandLine.Spec;
             "transfer; upgrade: from the version of --former to this one, half-way back, and forward again.",
             "By role, as the client workload needs: kill|stop|restart|pause|isolate:leader|follower.",
             "For the own workload: worker:kill|pause|cut|retire|drain; kill:plan: the leader, during a plan.",
+            "Workload standby tests automatic failover; its fault cluster-outage silences the active cluster.",
             "Workload mirror runs alone, on two regions of --nodes each (also 1). Its faults: failover,",
             "failover:kill, region:kill|pause, link:one-way|cut; each comes once, however short the time.",
             "",
@@ -263,11 +264,11 @@ public final class RunCommand implements Callable<Integer> {
                     throw usageError("--nemesis: " + nemesis + " needs --workload " + MirrorRun.WORKLOAD);
                 }
             }
-            nemeses.forEach(Nemeses::create); // Throws if one is unknown.
-            if (!selectedWorkloads.contains(Nemeses.OWNERSHIP_WORKLOAD)) {
-                for (String nemesis : nemeses) {
-                    if (Nemeses.create(nemesis).needsOwnershipWorkload()) {
-                        throw usageError("--nemesis: " + nemesis + " needs --workload " + Nemeses.OWNERSHIP_WORKLOAD);
+            for (String nemesis : nemeses) {
+                // create() throws if the fault is unknown.
+                for (String workload : Nemeses.create(nemesis).requiredWorkloads()) {
+                    if (!selectedWorkloads.contains(workload)) {
+                        throw usageError("--nemesis: " + nemesis + " needs --workload " + workload);
                     }
                 }
             }

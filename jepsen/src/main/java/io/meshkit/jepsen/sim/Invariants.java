@@ -34,6 +34,7 @@ final class Invariants {
     private final TreeMap<Long, Effect> effectByIndex = new TreeMap<>();
     private final TreeMap<Request, Long> revisionByRequest = new TreeMap<>();
     private final TreeMap<Long, String> requestIdByRevision = new TreeMap<>();
+    final FailoverInvariants failovers = new FailoverInvariants();
     private long checkCount;
     private @Nullable RuntimeException callbackFailure;
 
@@ -60,6 +61,7 @@ final class Invariants {
     }
 
     void onElected(SimNode node) {
+        failovers.onElected(node);
         checkCount++;
         Integer other = leaderByTerm.putIfAbsent(node.term(), node.id);
         if (other != null && other != node.id) {
@@ -92,6 +94,7 @@ final class Invariants {
         Effect firstEffect = effectByIndex.putIfAbsent(index, effect);
         if (firstEffect == null) {
             checkChain(node, index, change, effect);
+            change.entries().forEach(audit -> failovers.onRevision(node, entry.term(), audit));
             return;
         }
         if (firstEffect.term != effect.term) {

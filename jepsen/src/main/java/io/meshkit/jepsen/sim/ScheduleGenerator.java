@@ -12,7 +12,7 @@ import java.util.Random;
  * simulation. The same seed gives the same schedule on every machine.
  *
  * <p>Most steps are independent random choices. They are mixed with scripted scenarios, and with steps for access
- * rights, leases, certificates and shard workers, which each have their own random generator. A constant
+ * rights, leases, certificates, shard workers and failovers, which each have their own random generator. A constant
  * {@code X_ONE_IN} means that X is added with a probability of one in that number.
  */
 public final class ScheduleGenerator {
@@ -40,6 +40,11 @@ public final class ScheduleGenerator {
     private static final int WORKERS_EVERY = 4;
 
     private static final long WORKERS_SEED_OFFSET = 1L << 42;
+    private static final int FAILOVERS_ONE_IN = 16;
+    /** Only every eighth seed has clusters that fail over, because their long pauses let most requests time out. */
+    private static final int FAILOVERS_EVERY = 8;
+
+    private static final long FAILOVERS_SEED_OFFSET = 1L << 43;
 
     private ScheduleGenerator() {}
 
@@ -54,10 +59,17 @@ public final class ScheduleGenerator {
         Random leasesRandom = new Random(seed + LEASES_SEED_OFFSET);
         Random certificatesRandom = new Random(seed + CERTIFICATES_SEED_OFFSET);
         Random workersRandom = new Random(seed + WORKERS_SEED_OFFSET);
+        Random failoversRandom = new Random(seed + FAILOVERS_SEED_OFFSET);
+        boolean hasFailovers = Math.floorMod(seed, FAILOVERS_EVERY) == 7;
         Scenarios scenarios = new Scenarios(random);
-        List<Step> schedule = new ArrayList<>();
-        int extraSteps = 0;
+        List<Step> schedule = new ArrayList<>(hasFailovers ? FailoverScenarios.setUp() : List.of());
+        int extraSteps = schedule.size();
         while (schedule.size() - extraSteps < steps) {
+            if (hasFailovers && failoversRandom.nextInt(FAILOVERS_ONE_IN) == 0) {
+                List<Step> addedSteps = FailoverScenarios.next(failoversRandom);
+                schedule.addAll(addedSteps);
+                extraSteps += addedSteps.size();
+            }
             if (rightsRandom.nextInt(RIGHTS_ONE_IN) == 0) {
                 schedule.add(accessStep(rightsRandom));
                 extraSteps++;

@@ -55,6 +55,7 @@ final class SimCluster implements SimWorld {
     private final SimWorkers workers;
     private final SimWatches watches = new SimWatches(Simulation.WATCHES, history);
     private final MessageDigest trace;
+    private long clusterChangeCount;
 
     SimCluster(int count, Simulation.NodeFactory nodeFactory) {
         network = new SimNetwork(count);
@@ -151,6 +152,10 @@ final class SimCluster implements SimWorld {
                         Math.floorMod(lease.back(), Simulation.KEYS));
             case Step.Work work ->
                 workers.step(Math.abs(work.worker()), node(work.node()), handlerFor(node(work.node())), work.duty());
+            case Step.ChangeCluster change -> {
+                var unused = handlerFor(node(change.node()))
+                        .propose(FailoverScenarios.command(change, "cluster-" + ++clusterChangeCount), Long.MAX_VALUE);
+            }
             case Step.GiveUp giveUp -> clients.giveUp(Math.floorMod(giveUp.client(), clients.count()));
             case Step.Retry retry ->
                 clients.retry(Math.floorMod(retry.client(), clients.count()), handlerFor(node(retry.node())));

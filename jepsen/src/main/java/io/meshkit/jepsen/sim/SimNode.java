@@ -54,6 +54,7 @@ class SimNode {
     private long lastCallId;
     final SimLessor lessor;
     private final SimRebalancer rebalancer;
+    private final SimFailover failover;
     private final TreeMap<Long, CompletableFuture<Long>> applyWaiters = new TreeMap<>();
 
     SimNode(int id, int nodeCount, SimWorld world, SimState state) {
@@ -64,6 +65,7 @@ class SimNode {
         replica = new SimReplica(this, nodeCount);
         lessor = new SimLessor(this);
         rebalancer = new SimRebalancer(this);
+        failover = new SimFailover(this);
     }
 
     /** Returns a node without deliberate bugs. */
@@ -209,6 +211,7 @@ class SimNode {
             replicate();
             lessor.tick();
             rebalancer.tick();
+            failover.tick();
         }
     }
 

@@ -279,7 +279,7 @@ final class SimRequests {
                 .getStringValue();
     }
 
-    private static Command command(Message request, String requestId) {
+    static Command command(Message request, String requestId) {
         return command(PRINCIPAL, request, requestId);
     }
 

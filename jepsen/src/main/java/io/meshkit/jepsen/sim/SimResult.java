@@ -13,9 +13,15 @@ import java.util.Optional;
  * @param history the events that were recorded
  * @param trace a SHA-256 hash of the run, which is the same for equal schedules
  * @param checks the number of invariant checks that were made
+ * @param failovers the number of automatic failovers of clusters that were checked
  */
 public record SimResult(
-        Optional<String> failure, List<Judgement> judgements, History history, String trace, long checks) {
+        Optional<String> failure,
+        List<Judgement> judgements,
+        History history,
+        String trace,
+        long checks,
+        int failovers) {
     public SimResult {
         judgements = List.copyOf(judgements);
     }

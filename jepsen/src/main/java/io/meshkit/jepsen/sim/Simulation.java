@@ -87,7 +87,8 @@ public final class Simulation {
                 judgements,
                 cluster.history().toHistory(),
                 cluster.trace(),
-                cluster.invariants().checkCount());
+                cluster.invariants().checkCount(),
+                cluster.invariants().failovers.failoverCount());
     }
 
     private List<Judgement> checkHistory() {

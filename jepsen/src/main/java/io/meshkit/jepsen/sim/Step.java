@@ -42,6 +42,18 @@ public sealed interface Step {
         MOVE
     }
 
+    /** What happens to a cluster of peers that fails over automatically. */
+    enum ClusterEvent {
+        CREATE,
+        PEER_UP,
+        PEER_DOWN,
+        /** An operator marks the cluster as ready to take over. */
+        READY
+    }
+
+    /** A cluster or its only peer changes, through this node. */
+    record ChangeCluster(int cluster, int node, ClusterEvent event) implements Step {}
+
     /** An idle client sends a request to a node. */
     record Op(int client, int node, Kind kind, int key) implements Step {}
 

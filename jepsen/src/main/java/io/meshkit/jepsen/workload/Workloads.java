@@ -34,6 +34,7 @@ public final class Workloads {
         factories.put("own", ShardOwnershipWorkload::new);
         factories.put("rbac", RbacWorkload::new);
         factories.put("shard", ShardWorkload::new);
+        factories.put(StandbyWorkload.NAME, parameters -> new StandbyWorkload());
         factories.put("audit", parameters -> new RegisterWorkload("audit", "u", Documents.RECORDS, parameters));
         return Collections.unmodifiableSequencedMap(factories);
     }

@@ -90,12 +90,11 @@ final class ScenarioLint {
         require(
                 !step.getFault().contains(Nemeses.UPGRADE),
                 "an upgrade needs a former version: omnirelay jepsen run --former");
-        // create() throws for an unknown fault. The ownership workload is named "own".
+        // create() throws for an unknown fault.
         try {
-            require(
-                    !Nemeses.create(step.getFault()).needsOwnershipWorkload()
-                            || workloads.contains(Nemeses.OWNERSHIP_WORKLOAD),
-                    step.getFault() + " needs the workload own");
+            for (String workload : Nemeses.create(step.getFault()).requiredWorkloads()) {
+                require(workloads.contains(workload), step.getFault() + " needs the workload " + workload);
+            }
         } catch (IllegalArgumentException e) {
             require(false, String.valueOf(e.getMessage()));
         }
