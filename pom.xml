@@ -12,7 +12,7 @@
 
   <name>MeshKit Registry</name>
   <description>A Raft-replicated registry for service meshes.</description>
-  <!-- Where it is published: the person who releases sets it (docs/internals/development.md). -->
+  <!-- Where it is published: the person who releases sets it (docs/internals/releasing.md). -->
   <url>${release.home}</url>
   <licenses>
     <license>
@@ -99,7 +99,7 @@
       jqwik.reporting.onlyfailures = true
       jqwik.database = target/jqwik-database
     </junit.parameters>
-    <!-- The JUnit tag expression that selects the *IT classes of a tier (docs/internals/development.md). -->
+    <!-- The JUnit tag expression that selects the *IT classes of a tier (docs/internals/testing.md). -->
     <it.tier>core</it.tier>
     <!-- Classes below target/ that are compiled apart from the others, and never analyzed. -->
     <generated.classes/>

@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
@@ -33,7 +34,7 @@ class DocsTest {
             Pattern.compile("(?:^|[ (])(?:\\./)?omnirelay ((?:'[^']*'|\"[^\"]*\"|[^#|>&;)'\"])*)");
 
     private static final Pattern INLINE = Pattern.compile("`(?:\\./)?omnirelay ([^`]+)`");
-    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"(?:[^\"$]|\\$\\([^)]*\\))*\"|[^\\s'\"])+");
+    private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"(?:[^\"$]|\\$\\([^)]*\\)|\\$\\w)*\"|[^\\s'\"])+");
 
     static List<Path> pages() throws IOException {
         try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
@@ -57,6 +58,28 @@ class DocsTest {
             }
         }
         assertThat(dead).isEmpty();
+    }
+
+    /** Error messages, units and dashboards of the releases name these pages. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "alerts.md",
+                "aot-caches.md",
+                "certificates.md",
+                "chaos.md",
+                "deploying.md",
+                "discovery-recipes.md",
+                "install.md",
+                "monitoring.md#metrics-and-alerts",
+                "operations.md#monitoring",
+                "performance.md",
+                "probes.md",
+                "security.md",
+                "transport.md"
+            })
+    void releasedLinks_leadSomewhere(String link) throws IOException {
+        assertThat(exists(ROOT.resolve("docs/README.md"), link)).isTrue();
     }
 
     private static boolean exists(Path page, String link) throws IOException {
@@ -92,9 +115,10 @@ class DocsTest {
         List<String> wrong = new ArrayList<>();
         Matcher blocks = BLOCK.matcher(text);
         while (blocks.find()) {
-            Matcher commands = COMMAND.matcher(blocks.group(1).replace("\\\n", " "));
+            Matcher commands =
+                    COMMAND.matcher(blocks.group(1).replace("\\\n", " ").replace("\n", "; "));
             while (commands.find()) {
-                List<String> words = words(commands.group(1).lines().findFirst().orElse(""));
+                List<String> words = words(commands.group(1));
                 if (!words.isEmpty() && isOfThisProgram(words.get(0))) {
                     try {
                         var unused = PROGRAM.parseArgs(words.toArray(String[]::new));
@@ -125,6 +149,8 @@ class DocsTest {
         return WORD.matcher(line)
                 .results()
                 .map(word -> word.group().replaceAll("['\"]", ""))
+                // A number is a valid value for nearly every option.
+                .map(word -> word.matches("\\$\\w+") ? "1" : word)
                 .toList();
     }
 

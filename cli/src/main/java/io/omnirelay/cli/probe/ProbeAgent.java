@@ -78,7 +78,9 @@ final class ProbeAgent {
                 .build();
         if (file.getProbesCount() == 0) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, configFile + " has no probes", "docs/operations/probes.md has an example.");
+                    ErrorCode.INVALID_REQUEST,
+                    configFile + " has no probes",
+                    "docs/operations/probes.md has an example.");
         }
         if (file.equals(activeConfig)) {
             return false;

@@ -42,7 +42,9 @@ public interface Receiver {
             return receivers;
         } catch (IllegalArgumentException e) {
             throw RegistryException.of(
-                    ErrorCode.INVALID_REQUEST, file + ": notify." + e.getMessage(), "docs/operations/probes.md has an example.");
+                    ErrorCode.INVALID_REQUEST,
+                    file + ": notify." + e.getMessage(),
+                    "docs/operations/probes.md has an example.");
         }
     }
 }

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The JVM flags with which nodes are started. The launcher script has the same flags, and docs/operations/tuning.md explains them.
+ * The JVM flags with which nodes are started. The launcher script has the same flags, and docs/adr/0052-jvm-raft-and-store-defaults.md explains them.
  */
 public final class NodeFlags {
     static final List<String> COMMON_FLAGS = List.of(
