@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Session implements AutoCloseable {
     private static final Duration TIMEOUT_DEFAULT = Duration.ofSeconds(10);
+    private static final Duration HASH_TIMEOUT_DEFAULT = Duration.ofSeconds(60);
 
     private final GlobalOptions global;
     private final Streams streams;
@@ -217,6 +218,11 @@ public final class Session implements AutoCloseable {
 
     public CallSettings settings() {
         return settings;
+    }
+
+    /** Returns the settings for GetStateHash, which reads all records and so has a longer default timeout. */
+    public CallSettings hashSettings() {
+        return global.timeout() == null ? settings.withDeadline(HASH_TIMEOUT_DEFAULT) : settings;
     }
 
     /** Calls an RPC, with the consistency of {@code --consistency} if the request has read options. */

@@ -64,8 +64,7 @@ final class HashCommand implements Callable<Integer> {
         Format format = quorum.global().format();
         try (Session session = quorum.session().withCurrentMembers()) {
             if (quorum.global().node() != null && format != Format.TABLE) {
-                GetStateHashResponse hash = session.call(
-                        QuorumServiceGrpc.getGetStateHashMethod(), GetStateHashRequest.getDefaultInstance());
+                GetStateHashResponse hash = fetchHash(session, session.hashSettings());
                 streams.out().print(format == Format.JSON ? Json.indented(hash) + "\n" : Json.yamlWithDefaults(hash));
                 return 0;
             }
@@ -73,7 +72,8 @@ final class HashCommand implements Callable<Integer> {
             for (Endpoint endpoint : session.client().endpoints()) {
                 if (quorum.global().node() == null
                         || endpoint.node().equals(quorum.global().node())) {
-                    hashes.add(new NodeHash(endpoint.node(), fetchHash(session, endpoint)));
+                    CallSettings settings = session.hashSettings().withNode(endpoint.node());
+                    hashes.add(new NodeHash(endpoint.node(), fetchHash(session, settings)));
                 }
             }
             if (hashes.isEmpty()) {
@@ -89,8 +89,7 @@ final class HashCommand implements Callable<Integer> {
         }
     }
 
-    private static GetStateHashResponse fetchHash(Session session, Endpoint endpoint) {
-        CallSettings settings = session.settings().withNode(endpoint.node());
+    private static GetStateHashResponse fetchHash(Session session, CallSettings settings) {
         return session.client()
                 .call(
                         QuorumServiceGrpc.getGetStateHashMethod(),

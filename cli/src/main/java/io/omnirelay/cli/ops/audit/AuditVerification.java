@@ -149,7 +149,7 @@ public final class AuditVerification {
                     .call(
                             QuorumServiceGrpc.getGetStateHashMethod(),
                             session.withReadOptions(GetStateHashRequest.getDefaultInstance()),
-                            session.settings().withNode(node));
+                            session.hashSettings().withNode(node));
             return new NodeHash(node, response.getReadInfo().getRevision(), response.getChainHash(), null);
         } catch (RegistryException e) {
             return new NodeHash(node, 0, "", e);

@@ -70,6 +70,7 @@ public final class CallTask<Q extends Message, R extends Message>
     private final AtomicBoolean finished = new AtomicBoolean();
 
     private final AtomicInteger attempts = new AtomicInteger();
+    private long attemptTimeoutNanos;
     private int rounds;
     private int nodeFaultCount;
     /** The first region in which an attempt of this mutation may have been applied. */
@@ -96,6 +97,10 @@ public final class CallTask<Q extends Message, R extends Message>
         this.regionRoute = new RegionRoute(context, traits.regionTarget().narrowedBy(request), settings.node());
         this.startNanos = context.nanoTime();
         this.deadlineNanos = startNanos + settings.deadline().toNanos();
+        // A node finishes hashing all records even if the attempt is abandoned, which would delay the next attempt.
+        this.attemptTimeoutNanos = "GetStateHash".equals(method.getBareMethodName())
+                ? settings.deadline().toNanos()
+                : context.retryPolicy().attemptTimeout().toNanos();
         this.prefersLeader = traits.prefersLeader(request);
     }
 
@@ -214,8 +219,7 @@ public final class CallTask<Q extends Message, R extends Message>
             return;
         }
         long allowedNanos = settings.retries() && traits.isIdempotent()
-                ? Math.min(
-                        remainingNanos, context.retryPolicy().attemptTimeout().toNanos())
+                ? Math.min(remainingNanos, attemptTimeoutNanos)
                 : remainingNanos;
         Metadata headers = Objects.requireNonNull(inFlight.get(attempt));
         try {
@@ -421,6 +425,10 @@ public final class CallTask<Q extends Message, R extends Message>
         }
         if (maybeApplied && maybeAppliedIn == null) {
             maybeAppliedIn = regionRoute.router();
+        }
+        if (traits.readOnly() && failure.code() == ErrorCode.DEADLINE_EXCEEDED) {
+            // A read of a large registry may be this slow on every node.
+            attemptTimeoutNanos = Math.max(attemptTimeoutNanos, 2 * (context.nanoTime() - attempt.startNanos()));
         }
         lastFailure = failure;
         lastInfo = info;

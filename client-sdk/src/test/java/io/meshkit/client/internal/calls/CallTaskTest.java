@@ -2,6 +2,7 @@ package io.meshkit.client.internal.calls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.meshkit.api.ErrorCode;
@@ -12,8 +13,11 @@ import io.meshkit.client.Reply;
 import io.meshkit.client.internal.calls.FakeCalls.Dialer;
 import io.meshkit.v1.CordonPeerRequest;
 import io.meshkit.v1.ErrorDetail.Applied;
+import io.meshkit.v1.GetStateHashRequest;
+import io.meshkit.v1.ListPeersRequest;
 import io.meshkit.v1.PeerMutationResponse;
 import io.meshkit.v1.PeerServiceGrpc;
+import io.meshkit.v1.QuorumServiceGrpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +58,32 @@ class CallTaskTest {
         for (String node : nodes) {
             calls.dialer(node).away = away;
         }
+    }
+
+    /** Returns the number of attempts after which a read succeeds, if it takes the node 12 seconds. */
+    private static <Q extends Message, R extends Message> int attemptsOfSlowRead(
+            MethodDescriptor<Q, R> method, Q request) {
+        FakeCalls calls = new FakeCalls("a");
+        calls.dialer("a").enforcesTimeouts = true;
+        calls.dialer("a").answersAfter = Duration.ofSeconds(12);
+        CallSettings settings = SETTINGS.withDeadline(Duration.ofMinutes(1));
+        var read = new CallTask<>(calls, method, MethodTraits.of(method), request, settings, CallObserver.NONE).start();
+        calls.time.pass(settings.deadline());
+        assertThat(read).isCompleted();
+        return read.join().info().attempts();
+    }
+
+    @Test
+    void readSlowerThanTheAttemptTimeout_getsMoreTimeUntilItSucceeds() {
+        assertThat(attemptsOfSlowRead(PeerServiceGrpc.getListPeersMethod(), ListPeersRequest.getDefaultInstance()))
+                .isGreaterThan(1);
+    }
+
+    @Test
+    void slowStateHash_isNotAbandoned() {
+        assertThat(attemptsOfSlowRead(
+                        QuorumServiceGrpc.getGetStateHashMethod(), GetStateHashRequest.getDefaultInstance()))
+                .isEqualTo(1);
     }
 
     @Test

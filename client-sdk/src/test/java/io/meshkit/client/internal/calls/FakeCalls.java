@@ -128,6 +128,9 @@ final class FakeCalls implements CallContext {
         /** Answers probes, but no calls. */
         boolean stuck;
 
+        /** Fails a call at the timeout of its attempt, as a real transport does. */
+        boolean enforcesTimeouts;
+
         boolean notServing;
         Duration answersAfter = Duration.ZERO;
         Duration probeInterval = Duration.ZERO;
@@ -179,6 +182,10 @@ final class FakeCalls implements CallContext {
 
                 @Override
                 public void halfClose() {
+                    if (enforcesTimeouts && !isProbe) {
+                        long timeoutNanos = options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS);
+                        time.schedule(() -> close(Status.DEADLINE_EXCEEDED), timeoutNanos);
+                    }
                     if (away) {
                         time.schedule(() -> close(refusal), refusesAfter.toNanos());
                     } else if (isProbe && silent) {
