@@ -113,8 +113,7 @@ final class ImportFlags {
                     isFirstFeatureLevel ? Set.of() : recordClient.balancedNamespaces(),
                     record -> QuorumLevel.requireRestrictionsSupported(session, record));
             Progress progress = new Progress(streams);
-            ImportRun run = new ImportRun(importer, concurrency, result -> {
-                summary.add(result);
+            ImportRun run = new ImportRun(importer, concurrency, summary, result -> {
                 if (printChanges && ImportChanges.isChange(result)) {
                     if (format == Format.TABLE) {
                         progress.clear();

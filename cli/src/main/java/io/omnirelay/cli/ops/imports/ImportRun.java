@@ -39,6 +39,7 @@ public final class ImportRun {
 
     private final Importer importer;
     private final int concurrency;
+    private final ImportSummary summary;
     private final Consumer<ImportResult> onResult;
     private final Deque<PendingWrite> inFlight = new ArrayDeque<>();
 
@@ -55,19 +56,24 @@ public final class ImportRun {
     /**
      * A request in flight.
      *
-     * @param isStateChange true for a deferred state change. The record's creation was already reported, so this
-     *     request is reported only if it fails.
+     * @param earlierOutcome for a deferred state change, the outcome that was already reported for the record;
+     *     otherwise null. Such a change is reported only if it fails.
      */
     private record PendingWrite(
-            RecordAdapter kind, Message record, CompletableFuture<WriteResult> future, boolean isStateChange) {}
+            RecordAdapter kind,
+            Message record,
+            CompletableFuture<WriteResult> future,
+            @Nullable Outcome earlierOutcome) {}
 
-    private record DeferredStateChange(RecordAdapter kind, Message record, List<Message> requests) {}
+    private record DeferredStateChange(
+            RecordAdapter kind, Message record, List<Message> requests, Outcome earlierOutcome) {}
 
     /**
      * @param concurrency records in flight at once, ≥ 1
      * @param onResult    receives each record's result, in the file's order, on the thread that runs the import
      */
-    public ImportRun(Importer importer, int concurrency, Consumer<ImportResult> onResult) {
+    public ImportRun(Importer importer, int concurrency, ImportSummary summary, Consumer<ImportResult> onResult) {
+        this.summary = summary;
         this.importer = importer;
         this.concurrency = concurrency;
         this.onResult = onResult;
@@ -125,7 +131,7 @@ public final class ImportRun {
                 && cluster.getFailoverPolicy().getMode() == FailoverMode.FAILOVER_MODE_AUTOMATIC) {
             automaticClusters.add(cluster.getId());
         }
-        inFlight.add(new PendingWrite(kind, record, send(kind, record), false));
+        inFlight.add(new PendingWrite(kind, record, send(kind, record), null));
         return true;
     }
 
@@ -149,7 +155,7 @@ public final class ImportRun {
             ImportResult result = writeResult.result();
             if (!writeResult.deferredRequests().isEmpty()) {
                 deferredChanges.add(new DeferredStateChange(
-                        oldestWrite.kind(), oldestWrite.record(), writeResult.deferredRequests()));
+                        oldestWrite.kind(), oldestWrite.record(), writeResult.deferredRequests(), result.outcome()));
             }
             if (result.failure() != null) {
                 ErrorCode code = ErrorCode.ofName(result.failure().getCode());
@@ -158,8 +164,9 @@ public final class ImportRun {
                     failedRecords.add(new Reference(result.kind().kind(), result.name()));
                 }
             }
-            if (!oldestWrite.isStateChange() || result.outcome() == Outcome.FAILED) {
+            if (oldestWrite.earlierOutcome() == null || result.outcome() == Outcome.FAILED) {
                 importer.recordDryRunResult(result);
+                summary.add(result, oldestWrite.earlierOutcome());
                 onResult.accept(result);
             }
         }
@@ -186,7 +193,7 @@ public final class ImportRun {
                     next.kind(),
                     next.record(),
                     importer.applyStateChanges(next.kind(), next.record(), next.requests()),
-                    true));
+                    next.earlierOutcome()));
         }
         awaitInFlightBelow(1);
     }

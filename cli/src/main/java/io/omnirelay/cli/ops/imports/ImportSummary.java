@@ -12,6 +12,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Counts the outcomes of an import's records, keeps its failures, and formats both as text or JSON. Thread-safe. */
 public final class ImportSummary {
@@ -24,7 +25,11 @@ public final class ImportSummary {
     private final Map<Outcome, Integer> counts = new EnumMap<>(Outcome.class);
     private final List<ImportResult> failures = new ArrayList<>();
 
-    public synchronized void add(ImportResult result) {
+    /** Counts a record. If it has been counted with an earlier outcome, the result replaces that. */
+    synchronized void add(ImportResult result, @Nullable Outcome earlierOutcome) {
+        if (earlierOutcome != null) {
+            counts.merge(earlierOutcome, -1, Integer::sum);
+        }
         counts.merge(result.outcome(), 1, Integer::sum);
         if (result.failure() != null) {
             failures.add(result);
