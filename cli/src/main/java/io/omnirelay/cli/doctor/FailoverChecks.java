@@ -6,6 +6,7 @@ import io.meshkit.domain.clusters.ClusterKind;
 import io.meshkit.domain.failover.FailoverRules;
 import io.meshkit.domain.kernel.Topology;
 import io.meshkit.v1.ActionPolicy;
+import io.meshkit.v1.ChangeKind;
 import io.meshkit.v1.Cluster;
 import io.meshkit.v1.ClusterServiceGrpc;
 import io.meshkit.v1.FailoverMode;
@@ -19,6 +20,7 @@ import io.meshkit.v1.PeerServiceGrpc;
 import io.meshkit.v1.PolicyServiceGrpc;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.ops.regions.Regions;
+import io.omnirelay.cli.output.Names;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -122,8 +124,24 @@ public final class FailoverChecks {
                     .warning(
                             id,
                             "the mode automatic has no effect until unhealthyFor is set",
-                            "set that time, or the mode manual")
+                            "set the mode manual, or finalize any upgrade and then set that time")
                     .withCommand(update + " --unhealthy-for 1m");
+        }
+        for (String targetId : cluster.getFailoverPolicy().getTargetsList()) {
+            if (!clustersById.containsKey(targetId)) {
+                return Check.FAILOVER.warning(
+                        id, "its failover target " + targetId + " does not exist", "create it, or correct the targets");
+            }
+        }
+        if (cluster.hasFailedOverAt()
+                && !cluster.getReady()
+                && cluster.getChangeKind() == ChangeKind.CHANGE_KIND_EMERGENCY) {
+            return Check.FAILOVER
+                    .warning(
+                            id,
+                            "it is not ready after the failover at " + Names.format(cluster.getFailedOverAt()),
+                            "mark it as ready once it is repaired")
+                    .withCommand(update + " --ready true");
         }
         if (!ClusterKind.isMonitored(cluster)) {
             return Check.FAILOVER.ok(id, "automatic failover applies once it is active");

@@ -110,6 +110,24 @@ class FailoverPolicyCommandTest {
     }
 
     @Test
+    void stateChangeThatFails_countsItsRecordOnce(@TempDir Path directory) throws Exception {
+        Path file = Files.writeString(directory.resolve("before.yaml"), cli.ok("mesh", "export"));
+        cli.ok("mesh clusters promote us --from eu --reason r --ticket t --yes".split(" "));
+
+        Cli.Result result = cli.run("mesh", "apply", "-f", file.toString());
+
+        assertThat(result.exitCode()).as(result.err()).isEqualTo(6);
+        assertThat(result.out()).contains("2 failed").doesNotContain("1 changed");
+    }
+
+    @Test
+    void mistypedTarget_isReported_althoughAnotherIsReady() {
+        update("us --ready true");
+
+        assertThat(update("eu --unhealthy-for 1m --failover-target us,nope")).contains("nope does not exist");
+    }
+
+    @Test
     void automaticModeOfARegion_isReported() {
         GetReplicationStatusResponse.Builder status = GetReplicationStatusResponse.newBuilder();
         status.getOwnBuilder().getReplicationBuilder().addRegionsBuilder().setName("us");

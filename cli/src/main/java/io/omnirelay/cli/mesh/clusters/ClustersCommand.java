@@ -20,7 +20,6 @@ import io.meshkit.v1.PromoteClusterRequest;
 import io.meshkit.v1.PromoteRegionRequest;
 import io.meshkit.v1.UpdateClusterRequest;
 import io.omnirelay.cli.common.Masks;
-import io.omnirelay.cli.common.QuorumLevel;
 import io.omnirelay.cli.common.Session;
 import io.omnirelay.cli.common.Texts;
 import io.omnirelay.cli.doctor.FailoverChecks;
@@ -118,7 +117,7 @@ public final class ClustersCommand {
                 GetClusterResponse::getCluster);
     }
 
-    @Command(description = "Creates a cluster. Requires --ticket.")
+    @Command(description = "Creates a cluster. Requires --region, --owner and --ticket.")
     int create(
             @Parameters(paramLabel = "ID", description = ID_HELP) String id,
             @Mixin ClusterFields fields,
@@ -150,7 +149,6 @@ public final class ClustersCommand {
     private <Q extends Message> int write(
             MethodDescriptor<Q, ClusterMutationResponse> method, Q request, Cluster givenFields, MutationFlags flags) {
         try (Session session = mesh.session()) {
-            QuorumLevel.requireRestrictionsSupported(session, givenFields);
             ClusterMutationResponse response = session.call(method, request, flags.options());
             mesh.printMutation(method, response);
             if (givenFields.hasFailoverPolicy()
