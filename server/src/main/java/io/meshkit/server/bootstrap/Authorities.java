@@ -141,10 +141,15 @@ public final class Authorities {
 
     /** Collects the reports of all members. An unreachable member's report contains an error. */
     List<MemberAuthorities> reports(boolean synchronize) {
+        return reports(synchronize, 0);
+    }
+
+    /** Like {@link #reports(boolean)}, but gives a slow member at least this long to answer. */
+    List<MemberAuthorities> reports(boolean synchronize, long timeoutMsMin) {
         List<CompletableFuture<MemberAuthorities>> pendingReports = members.get().stream()
                 .map(Member::id)
                 .filter(member -> !member.equals(replica.self()))
-                .map(member -> requestReport(member, synchronize))
+                .map(member -> requestReport(member, synchronize, timeoutMsMin))
                 .toList();
         return Stream.concat(
                         Stream.of(report(synchronize)), pendingReports.stream().map(CompletableFuture::join))
@@ -152,8 +157,9 @@ public final class Authorities {
                 .toList();
     }
 
-    CompletableFuture<MemberAuthorities> requestReport(NodeId member, boolean synchronize) {
-        return calls.report(member, synchronize, synchronize ? SYNCHRONIZE_TIMEOUT_MS : RPC_TIMEOUT_MS)
+    CompletableFuture<MemberAuthorities> requestReport(NodeId member, boolean synchronize, long timeoutMsMin) {
+        long timeoutMs = Math.max(timeoutMsMin, synchronize ? SYNCHRONIZE_TIMEOUT_MS : RPC_TIMEOUT_MS);
+        return calls.report(member, synchronize, timeoutMs)
                 .exceptionally(failure -> MemberAuthorities.newBuilder()
                         .setNode(member.value())
                         .setError(String.valueOf(
@@ -166,7 +172,7 @@ public final class Authorities {
         if (!isEnabled()) {
             return;
         }
-        List<MemberAuthorities> reports = reports(false);
+        List<MemberAuthorities> reports = reports(false, SYNCHRONIZE_TIMEOUT_MS / 2);
         List<AuthorityRecord> knownCas = recorder.recordedCas();
         for (MemberAuthorities report : reports) {
             knownCas = RecordedAuthorities.merge(knownCas, AuthorityRecorder.toRecords(report));

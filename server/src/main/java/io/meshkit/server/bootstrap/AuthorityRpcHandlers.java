@@ -69,7 +69,8 @@ public record AuthorityRpcHandlers(
                 authorities,
                 kind,
                 newCa,
-                step -> auditStep(principal, "CA rotation: " + step + reason, deadline));
+                step -> auditStep(principal, "CA rotation: " + step + reason, deadline),
+                deadline);
         requireValid(newCa);
         if (!authorities.isEnabled()) {
             throw RegistryException.of(
@@ -81,7 +82,7 @@ public record AuthorityRpcHandlers(
         try {
             switch (request.getStep()) {
                 case STEP_TRUST -> rotation.trust();
-                case STEP_ISSUE -> rotation.issue(request.getPrivateKey(), deadline);
+                case STEP_ISSUE -> rotation.issue(request.getPrivateKey());
                 case STEP_RETIRE -> response.addAllWaitingFor(rotation.retire());
                 case STEP_UNSPECIFIED, UNRECOGNIZED ->
                     throw invalid("step", "the request names no step", "begin with STEP_TRUST");

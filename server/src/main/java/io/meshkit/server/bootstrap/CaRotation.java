@@ -39,6 +39,7 @@ final class CaRotation {
     private final String pem;
     private final int generation;
     private final Consumer<String> audit;
+    private final Deadline deadline;
 
     /**
      * @param newCa the new CA's certificate
@@ -46,13 +47,19 @@ final class CaRotation {
      * @throws RegistryException INVALID_REQUEST if the certificate is not a valid successor of this kind of CA
      */
     CaRotation(
-            ServerConfig config, Authorities authorities, CaKind kind, X509Certificate newCa, Consumer<String> audit) {
+            ServerConfig config,
+            Authorities authorities,
+            CaKind kind,
+            X509Certificate newCa,
+            Consumer<String> audit,
+            Deadline deadline) {
         this.authorities = authorities;
         this.kind = kind;
         this.newCa = newCa;
         this.pem = Pem.encode(newCa);
         this.generation = kind.generation(config, newCa);
         this.audit = audit;
+        this.deadline = deadline;
         if (generation < 2 || newCa.getBasicConstraints() < 0 || !TrustFile.hasSigned(newCa, newCa)) {
             throw invalid(
                     "certificate",
@@ -73,7 +80,7 @@ final class CaRotation {
         }
     }
 
-    void issue(String keyPem, Deadline deadline) {
+    void issue(String keyPem) {
         try {
             // The keys of the client CA and the Raft CA stay with the operator.
             if (!kind.authority.isOnNodes()) {
@@ -158,11 +165,12 @@ final class CaRotation {
 
     /** Returns the reports of all members, after each has synchronized with the others. */
     private List<MemberAuthorities> synchronizeAllMembers() {
-        // First query without synchronizing, so that an unreachable member is reported quickly.
-        requireHealthy(authorities.reports(false).stream()
+        // First query without synchronizing, so that an unreachable member is reported quickly. A member that is only
+        // busy gets most of the caller's time.
+        requireHealthy(authorities.reports(false, deadline.remainingMs() * 3 / 4).stream()
                 .filter(report -> !report.getError().isEmpty())
                 .toList());
-        List<MemberAuthorities> reports = authorities.reports(true);
+        List<MemberAuthorities> reports = authorities.reports(true, deadline.remainingMs() * 3 / 4);
         requireHealthy(reports);
         if (reports.stream().flatMap(kind::casIn).anyMatch(ca -> ca.getGeneration() >= generation && !isNewCa(ca))) {
             throw RegistryException.of(

@@ -18,7 +18,7 @@ public record LastIssuerGuard(Authorities authorities) implements IssuerGuard {
     @Override
     public void onMemberAdded(NodeId member) {
         // The argument true makes the member fetch the CAs and keys that it lacks before it reports.
-        var unused = authorities.requestReport(member, true).join();
+        var unused = authorities.requestReport(member, true, 0).join();
     }
 
     @Override
