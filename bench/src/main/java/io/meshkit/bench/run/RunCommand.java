@@ -18,6 +18,7 @@ import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.MeshKitDriver;
 import io.meshkit.bench.systems.SystemKind;
+import io.meshkit.bench.systems.ValueKind;
 import io.meshkit.bench.systems.Workload;
 import io.meshkit.client.CallSettings;
 import io.meshkit.client.TransportMode;
@@ -113,6 +114,14 @@ public final class RunCommand implements Callable<Integer> {
     Path out = Path.of("");
 
     @Option(
+            names = "--values",
+            paramLabel = "KIND",
+            defaultValue = "random",
+            description = "Contents of the values: random (letters) or text (service metadata in JSON, which compresses"
+                    + " to about a quarter). Default: ${DEFAULT-VALUE}.")
+    String values = "";
+
+    @Option(
             names = "--watchers",
             paramLabel = "N",
             defaultValue = "100",
@@ -192,7 +201,9 @@ public final class RunCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         OptionValues options = measurement.values();
         BenchmarkPlan plan = buildPlan(options);
-        Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, plan.keys(), plan.valueBytes());
+        ValueKind valueKind = options.parseAll("--values", List.of(values), ValueKind::fromLabel)
+                .getFirst();
+        Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, plan.keys(), plan.valueBytes(), valueKind);
         Files.createDirectories(out);
         Path file = out.resolve(RESULTS_FILE);
         Results results = systems.isEmpty()

@@ -4,44 +4,35 @@ import io.meshkit.v1.RecordMeta;
 import io.meshkit.v1.Shard;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import java.util.SplittableRandom;
 
 /**
  * The keys and values that a benchmark writes and reads. In the registry, a key is a shard record in one namespace, and
  * the value is stored in its annotations.
  *
- * <p>A value is a stamp (a number that is unique to one put) followed by random letters, so that every put changes the
- * stored value. The letters come from a small pool, because generating them would cost the client more than sending
- * them.
+ * <p>A value is a stamp (a number that is unique to one put) followed by generated text, so that every put changes the
+ * stored value. The text comes from a pool, because generating it would cost the client more than sending it.
  *
  * @param keys the number of keys, at least 1
  * @param valueBytes from 1 to {@link #VALUE_BYTES_MAX}
- * @param pool the strings of random letters
+ * @param pool the generated texts
  */
 public record Dataset(String namespace, int keys, int valueBytes, List<String> pool) {
     /** The largest value, which fills 16 annotations and stays well within the size limits of a record. */
     public static final int VALUE_BYTES_MAX = 16 * 4096;
 
     private static final int ANNOTATION_BYTES_MAX = 4096;
-    private static final int POOL_SIZE = 64;
     private static final int STAMP_LENGTH = 16;
     private static final String PLACEMENT_STRATEGY = "rendezvous";
 
     public static Dataset of(String namespace, int keys, int valueBytes) {
-        SplittableRandom random = new SplittableRandom(1);
-        List<String> pool = new ArrayList<>();
-        for (int i = 0; i < POOL_SIZE; i++) {
-            StringBuilder text = new StringBuilder(valueBytes);
-            while (text.length() < valueBytes) {
-                text.append((char) ('a' + random.nextInt(26)));
-            }
-            pool.add(text.toString());
-        }
-        return new Dataset(namespace, keys, valueBytes, List.copyOf(pool));
+        return of(namespace, keys, valueBytes, ValueKind.RANDOM);
+    }
+
+    public static Dataset of(String namespace, int keys, int valueBytes, ValueKind valueKind) {
+        return new Dataset(namespace, keys, valueBytes, valueKind.pool(valueBytes));
     }
 
     /** Returns the same dataset in another namespace. This is cheap, because the pool is shared. */
@@ -80,11 +71,11 @@ public record Dataset(String namespace, int keys, int valueBytes, List<String> p
 
     /** Returns the value as an ASCII string, which is how etcd and ZooKeeper store it. */
     String value(long stamp) {
-        String letters = pool.get((int) Math.floorMod(stamp, (long) POOL_SIZE));
+        String text = pool.get(Math.floorMod(stamp, pool.size()));
         String stampHex = HexFormat.of().toHexDigits(stamp);
         return valueBytes <= STAMP_LENGTH
                 ? stampHex.substring(STAMP_LENGTH - valueBytes)
-                : stampHex + letters.substring(STAMP_LENGTH);
+                : stampHex + text.substring(STAMP_LENGTH);
     }
 
     /** Returns the JSON that a simulated application {@link Instance} registers in etcd or ZooKeeper. */

@@ -20,7 +20,8 @@ public final class TextReport {
                     + " µs/op  client µs/op  others  retries  errors";
 
     private static final String COUNTS_HEADER =
-            "system        work              outstanding  read+write calls/op  context switches/op  written bytes/op";
+            "system        work              outstanding  read+write calls/op  context switches/op  written bytes/op"
+                    + "  machine's packets/op";
 
     private TextReport() {}
 
@@ -112,13 +113,14 @@ public final class TextReport {
             if (operations > 0 && !counts.equals(KernelCounts.NONE)) {
                 lines.add(String.format(
                         Locale.ROOT,
-                        "%-13s %-17s %11d %20.2f %20.2f %17.0f",
+                        "%-13s %-17s %11d %20.2f %20.2f %17.0f %21.2f",
                         summary.system(),
                         summary.cell().workload().label(),
                         summary.cell().outstanding(),
                         counts.ioCalls() / operations,
                         counts.contextSwitches() / operations,
-                        counts.writtenBytes() / operations));
+                        counts.writtenBytes() / operations,
+                        counts.packets() / operations));
             }
         }
         if (!lines.isEmpty()) {

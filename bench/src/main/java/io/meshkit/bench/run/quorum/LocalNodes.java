@@ -69,7 +69,11 @@ public record LocalNodes(Path directory, List<Node> nodes, ProcFiles proc) {
 
     /** Returns the kernel's I/O and context switch counters, summed over the nodes. */
     public KernelCounts kernelCounts() {
-        return nodes.stream().map(node -> proc.counts(node.pid)).reduce(KernelCounts.NONE, KernelCounts::plus);
+        return nodes.stream()
+                .map(node -> proc.counts(node.pid))
+                .reduce(KernelCounts::plus)
+                .map(counts -> counts.plus(new KernelCounts(0, 0, 0, proc.sentPackets())))
+                .orElse(KernelCounts.NONE);
     }
 
     /** Returns each node's CPU time since it started, in the order of the nodes. */

@@ -74,7 +74,22 @@ public final class ProcFiles {
         // Counts read and write system calls (syscr, syscw) and the bytes passed to writes (wchar). The field
         // write_bytes would overstate them: it counts a whole page-cache block of up to 2 MiB for each small append to
         // a log.
-        return new KernelCounts(parseField(io, "syscr") + parseField(io, "syscw"), switches, parseField(io, "wchar"));
+        return new KernelCounts(parseField(io, "syscr") + parseField(io, "syscw"), switches, parseField(io, "wchar"), 0);
+    }
+
+    /** Returns the TCP segments and UDP datagrams sent in this network namespace. Linux has no count per process. */
+    long sentPackets() {
+        long packets = parseField(readOrEmpty("net", "snmp6").replaceAll("[ \t]+", ":"), "Udp6OutDatagrams");
+        // Each protocol has a line of names, followed by a line of values.
+        List<String> lines = readOrEmpty("net", "snmp").lines().toList();
+        for (int i = 0; i + 1 < lines.size(); i += 2) {
+            List<String> names = List.of(lines.get(i).split(" "));
+            int column = Math.max(names.indexOf("OutSegs"), names.indexOf("OutDatagrams"));
+            if (column >= 0) {
+                packets += Long.parseLong(lines.get(i + 1).split(" ")[column]);
+            }
+        }
+        return packets;
     }
 
     private String readOrEmpty(String... path) {
