@@ -4,6 +4,7 @@ import io.meshkit.api.ErrorCode;
 import io.meshkit.api.RegistryException;
 import io.meshkit.bench.micro.MicroCommand;
 import io.meshkit.bench.run.ConsulCommand;
+import io.meshkit.bench.run.DetectionCommand;
 import io.meshkit.bench.run.GrowthCommand;
 import io.meshkit.bench.run.RunCommand;
 import io.meshkit.bench.run.TransportsCommand;
@@ -26,6 +27,7 @@ import picocli.CommandLine.Command;
             WatchCommand.class,
             XdsCommand.class,
             ConsulCommand.class,
+            DetectionCommand.class,
             MicroCommand.class
         })
 public final class Main {

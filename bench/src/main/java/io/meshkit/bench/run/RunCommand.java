@@ -14,6 +14,7 @@ import io.meshkit.bench.run.quorum.Progress;
 import io.meshkit.bench.run.quorum.RunningQuorum;
 import io.meshkit.bench.run.sidebyside.SideBySide;
 import io.meshkit.bench.run.sidebyside.Trickle;
+import io.meshkit.bench.systems.ClientTransport;
 import io.meshkit.bench.systems.Dataset;
 import io.meshkit.bench.systems.Driver;
 import io.meshkit.bench.systems.MeshKitDriver;
@@ -21,7 +22,6 @@ import io.meshkit.bench.systems.SystemKind;
 import io.meshkit.bench.systems.ValueKind;
 import io.meshkit.bench.systems.Workload;
 import io.meshkit.client.CallSettings;
-import io.meshkit.client.TransportMode;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
 /**
  * Implements {@code omnirelay bench run}, which measures throughput and latency with a fixed number of calls in flight.
  * It measures either a running quorum (a cluster of registry nodes) or, with {@code --systems}, clusters of the
- * registry, etcd and ZooKeeper that it starts itself. It prints a table and writes a JSON and an HTML report.
+ * registry and other systems that it starts itself. It prints a table and writes a JSON and an HTML report.
  *
  * <p>Two workloads have options of their own: "trickle" sends single puts at a low rate to freshly started nodes, and
  * "fleet" simulates many application instances that register and watch each other.
@@ -50,8 +50,8 @@ import picocli.CommandLine.Option;
             "Measures under a closed loop of asynchronous calls, as a client sees it: TLS, authentication and durable"
                     + " writes as the quorum has them.",
             "Without --systems: a running quorum. With it: each system as three processes of its own on this machine,"
-                    + " in turn within one run; etcd and zookeeper without TLS and authentication. The clients of"
-                    + " other systems are bound to the leader."
+                    + " in turn within one run; etcd, zookeeper and consul without TLS and authentication. The"
+                    + " clients of other systems are bound to the leader."
         })
 public final class RunCommand implements Callable<Integer> {
     private static final String RESULTS_FILE = "bench.json";
@@ -164,7 +164,8 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "SYSTEM",
             description =
-                    "Any of meshkit, etcd, etcd-tls (etcd with TLS and authentication), zookeeper. A system that is"
+                    "Any of meshkit, meshkit-no-links (with raft.links off), etcd, etcd-tls (etcd with TLS and"
+                            + " authentication), zookeeper, consul (only for the fleet workload). A system that is"
                             + " not installed is skipped, with a hint on how to install it.")
     List<String> systems = List.of();
 
@@ -173,8 +174,9 @@ public final class RunCommand implements Callable<Integer> {
             split = ",",
             paramLabel = "NAME",
             defaultValue = "grpc,http3",
-            description = "With --systems: transports of the registry's client, one result line each. Default:"
-                    + " ${DEFAULT-VALUE}.")
+            description = "With --systems: transports of the registry's client, one result line each. With"
+                    + " grpc-plain and http3-plain, each call has its own stream instead of sharing a session."
+                    + " Default: ${DEFAULT-VALUE}.")
     List<String> transports = List.of();
 
     @Option(
@@ -201,8 +203,7 @@ public final class RunCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException {
         OptionValues options = measurement.values();
         BenchmarkPlan plan = buildPlan(options);
-        ValueKind valueKind = options.parseAll("--values", List.of(values), ValueKind::fromLabel)
-                .getFirst();
+        ValueKind valueKind = options.parse("--values", values, ValueKind::fromLabel);
         Dataset dataset = Dataset.of(RoundOptions.NAMESPACE, plan.keys(), plan.valueBytes(), valueKind);
         Files.createDirectories(out);
         Path file = out.resolve(RESULTS_FILE);
@@ -226,8 +227,11 @@ public final class RunCommand implements Callable<Integer> {
 
     private SideBySide createComparison(BenchmarkPlan plan, Dataset dataset, OptionValues options) {
         List<SystemKind> selection = options.parseAll("--systems", systems, SystemKind::fromLabel);
+        if (selection.contains(SystemKind.CONSUL) && plan.needsKeys()) {
+            throw options.invalidOption("--systems", "consul is measured only with --work fleet");
+        }
         // Only validates the names.
-        options.parseAll("--transports", transports, TransportMode::parse);
+        options.parseAll("--transports", transports, ClientTransport::parse);
         options.requireRange("--base-port", basePort, 65_000);
         rates.forEach(rate -> options.requireRange("--rates", rate, 1_000));
         options.requireRange("--windows", windows, 1_000);

@@ -6,7 +6,7 @@ import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The client adapter through which benchmark workloads call a system under test (the registry, etcd or ZooKeeper). Keys
+ * The client adapter through which benchmark workloads call a system under test (see {@link SystemKind}). Keys
  * are numbered from 0 and belong to one {@link Dataset}. Thread-safe.
  *
  * <p>Each operation completes with the number of retries that the client made, or 0 if the client does not report them.

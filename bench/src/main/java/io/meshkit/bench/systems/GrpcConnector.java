@@ -6,8 +6,6 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
@@ -44,13 +42,9 @@ final class GrpcConnector {
      * @param instanceNumber determines the order, so that instances spread evenly over the nodes that are running
      */
     ManagedChannel connect(int instanceNumber) throws IOException, InterruptedException {
-        List<InetSocketAddress> order = new ArrayList<>(addresses);
-        Collections.rotate(order, -instanceNumber);
-        // Varies the fallback order too, so that the instances of a failed node do not all move to the same one.
-        Collections.rotate(order.subList(1, order.size()), instanceNumber / order.size());
         handshakePermits.acquire();
         try {
-            for (InetSocketAddress address : order) {
+            for (InetSocketAddress address : Instance.connectionOrder(addresses, instanceNumber)) {
                 ManagedChannel channel = open(address);
                 try {
                     if (awaitReady(channel)) {

@@ -2,6 +2,9 @@ package io.meshkit.bench.systems;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.function.Consumer;
 
 /**
@@ -17,6 +20,15 @@ public interface Instance extends AutoCloseable {
     interface Lease {
         /** Renews the lease. Returns false if it has expired. */
         boolean keepAlive() throws IOException, InterruptedException;
+    }
+
+    /** Returns the order in which an instance tries the nodes, so that the instances spread evenly over them. */
+    static <T> List<T> connectionOrder(List<T> nodes, int instanceNumber) {
+        List<T> order = new ArrayList<>(nodes);
+        Collections.rotate(order, -instanceNumber);
+        // Varies the fallback order too, so that the instances of a failed node do not all move to the same one.
+        Collections.rotate(order.subList(1, order.size()), instanceNumber / order.size());
+        return order;
     }
 
     /** Registers an endpoint of a service with a lease of {@link #TTL}. After a failure, it can be called again. */

@@ -4,7 +4,6 @@ import io.meshkit.client.CallSettings;
 import io.meshkit.client.ClientContext;
 import io.meshkit.client.Endpoint;
 import io.meshkit.client.MeshKitClientBuilder;
-import io.meshkit.client.TransportMode;
 import io.meshkit.process.NodeProcess;
 import io.meshkit.process.Omnirelay;
 import io.meshkit.process.ScratchQuorum;
@@ -33,18 +32,21 @@ final class MeshKitQuorum extends SystemUnderTest {
     private static final CallSettings SETTINGS = CallSettings.DEFAULT.withDeadline(Duration.ofSeconds(10));
 
     private final ClientContext context;
+    private final boolean raftLinks;
 
-    private MeshKitQuorum(ClientContext context, List<SupervisedProcess> nodes) {
+    private MeshKitQuorum(ClientContext context, List<SupervisedProcess> nodes, boolean raftLinks) {
         super(nodes);
         this.context = context;
+        this.raftLinks = raftLinks;
     }
 
     /**
      * Creates the cluster and leaves it stopped.
      *
      * @param basePort passed to {@code omnirelay quorum up}
+     * @param raftLinks the value of the setting {@code raft.links}
      */
-    static MeshKitQuorum create(Path directory, int basePort) throws IOException, InterruptedException {
+    static MeshKitQuorum create(Path directory, int basePort, boolean raftLinks) throws IOException, InterruptedException {
         try (ScratchQuorum quorum = ScratchQuorum.inDirectory(directory, Omnirelay.ofThisInstallation())) {
             quorum.up("--base-port=" + basePort);
             ClientContext context = ClientContext.load(quorum.clientConfigFile());
@@ -55,27 +57,28 @@ final class MeshKitQuorum extends SystemUnderTest {
                         Files.readString(nodeDirectory.resolve("pid")).strip());
                 Path console = directory.resolve(endpoint.node() + ".console.log");
                 nodes.add(SupervisedProcess.of(
-                        endpoint.node(), new NodeProcess.Spec(commandLine(pid), nodeDirectory, console, Map.of())));
+                        endpoint.node(), new NodeProcess.Spec(commandLine(pid, raftLinks), nodeDirectory, console, Map.of())));
             }
             quorum.down();
-            return new MeshKitQuorum(context, nodes);
+            return new MeshKitQuorum(context, nodes, raftLinks);
         }
     }
 
     /** Returns a node's command line, changed so that it restarts from its existing data. */
-    private static List<String> commandLine(long pid) throws IOException {
+    private static List<String> commandLine(long pid, boolean raftLinks) throws IOException {
         List<String> command = new ArrayList<>();
         for (String argument : Files.readString(Path.of("/proc", Long.toString(pid), "cmdline"), StandardCharsets.UTF_8)
                 .split("\0")) {
             command.add(argument.equals("node.initial-state=new") ? "node.initial-state=existing" : argument);
         }
+        command.addAll(List.of("--set", "raft.links=" + raftLinks));
         return command;
     }
 
     @Override
     public String description() {
         return "MeshKit Registry on Java " + Runtime.version().feature()
-                + "; its SDK; TLS, client certificate, authorization";
+                + "; its SDK; TLS, client certificate, authorization" + (raftLinks ? "" : "; no Raft links");
     }
 
     @Override
@@ -83,7 +86,8 @@ final class MeshKitQuorum extends SystemUnderTest {
         CallSettings settings = targetNodes.size() == 1 ? SETTINGS.withNode(targetNodes.getFirst()) : SETTINGS;
         MeshKitClientBuilder builder = MeshKitDriver.clientBuilder(context, settings);
         if (!transport.isEmpty()) {
-            builder.transport(TransportMode.parse(transport));
+            ClientTransport choice = ClientTransport.parse(transport);
+            builder.transport(choice.mode()).sessions(!choice.plain());
         }
         return new MeshKitDriver(builder.build(), settings, dataset);
     }

@@ -15,7 +15,13 @@ public enum SystemKind {
     MESHKIT("meshkit") {
         @Override
         public SystemUnderTest setUp(Path directory, int basePort) throws IOException, InterruptedException {
-            return MeshKitQuorum.create(directory, basePort);
+            return MeshKitQuorum.create(directory, basePort, true);
+        }
+    },
+    MESHKIT_NO_LINKS("meshkit-no-links") {
+        @Override
+        public SystemUnderTest setUp(Path directory, int basePort) throws IOException, InterruptedException {
+            return MeshKitQuorum.create(directory, basePort, false);
         }
     },
     ETCD("etcd") {
@@ -38,6 +44,12 @@ public enum SystemKind {
             }
             return ZooKeeperEnsemble.create(DEBIAN_JAR, directory, basePort);
         }
+    },
+    CONSUL("consul") {
+        @Override
+        public SystemUnderTest setUp(Path directory, int basePort) throws IOException {
+            return ConsulCluster.create(directory, basePort);
+        }
     };
 
     /** The location of Debian's ZooKeeper JAR, whose manifest lists its dependencies. */
@@ -51,6 +63,10 @@ public enum SystemKind {
 
     public String label() {
         return label;
+    }
+
+    public boolean isRegistry() {
+        return this == MESHKIT || this == MESHKIT_NO_LINKS;
     }
 
     /**
@@ -78,11 +94,15 @@ public enum SystemKind {
     }
 
     private static Path findEtcdBinary() throws NotInstalledException {
+        return findOnPath("etcd", "apt install etcd-server");
+    }
+
+    static Path findOnPath(String program, String installCommand) throws NotInstalledException {
         return Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                .map(entry -> Path.of(entry, "etcd"))
+                .map(entry -> Path.of(entry, program).toAbsolutePath())
                 .filter(Files::isExecutable)
                 .findFirst()
-                .orElseThrow(() -> new NotInstalledException("etcd is not installed", "apt install etcd-server"));
+                .orElseThrow(() -> new NotInstalledException(program + " is not installed", installCommand));
     }
 
     /** Thrown if a system is not installed on this machine. */

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.IntFunction;
 
 /**
- * A system that the benchmark compares (the registry, etcd or ZooKeeper), run as a cluster of three local processes.
+ * A system that the benchmark compares (see {@link SystemKind}), run as a cluster of three local processes.
  * Subclasses configure the processes and create the clients. Not thread-safe.
  *
  * <p>{@link #start} returns once the processes are running, which may be before they serve requests.

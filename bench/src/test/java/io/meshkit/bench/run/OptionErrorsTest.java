@@ -68,6 +68,25 @@ class OptionErrorsTest {
                 .contains("at least 1s");
     }
 
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "--values=xml                             | --values: 'xml' is not one of random, text",
+                "--systems=consul --work=fleet,put        | consul is measured only with --work fleet",
+                "--systems=meshkit --transports=tcp-plain | --transports: transport must be one of"
+            })
+    void run(String arguments, String message, @TempDir Path out) {
+        assertThat(refusal(new RunCommand(), (arguments + " --out=" + out).split(" (?=--)")))
+                .contains(message);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"--systems, etcd", "--faults, slow", "--samples, 11", "--consul-interval, 0s"})
+    void detection(String option, String value) {
+        assertThat(refusal(new DetectionCommand(), option, value)).contains(option + ": ");
+    }
+
     @Test
     void watch_together_beyondATransaction() {
         assertThat(refusal(new WatchCommand(), "--together", "101"))

@@ -77,7 +77,7 @@ class ContendersIT {
     }
 
     @ParameterizedTest
-    @EnumSource(names = {"ETCD", "ETCD_TLS", "ZOOKEEPER"})
+    @EnumSource(names = {"ETCD", "ETCD_TLS", "ZOOKEEPER", "CONSUL"})
     void instance_isSeenByAWatcher_andKeepsItsLeaseWithoutTheLeader(SystemKind which) throws Exception {
         try (SystemUnderTest system = make(which)) {
             system.start();

@@ -32,7 +32,7 @@ public record TrickleWindow(
 
     /** Formats cells or headings as a line of a table. */
     public static String formatRow(List<String> cells) {
-        return String.format(Locale.ROOT, "%-13s %7s %8s %9s %9s %11s  %s", cells.toArray());
+        return String.format(Locale.ROOT, "%-22s %7s %8s %9s %9s %11s  %s", cells.toArray());
     }
 
     JsonObject toJson() {

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs {@code bench run --systems}: starts each selected system (the registry, etcd or ZooKeeper) as three local
+ * Runs {@code bench run --systems}: starts each selected system (see {@link SystemKind}) as three local
  * processes, and runs the same workloads against all of them in turn. It skips systems that are not installed, and
  * stops the processes and deletes their data at the end.
  *
@@ -202,7 +202,8 @@ public final class SideBySide {
             progress.print("%s: starting for a fleet of %,d", name, fleetSize.instances());
             startAllNodes(system, recoveryTimer);
             results.setDescription(name, system.description());
-            new FleetRun(name, system, nodesOf(system), () -> recoveryTimer.findLeader(system), fleetSize, phase -> {
+            LocalNodes nodes = nodesOf(entry.getKey(), system);
+            new FleetRun(name, system, nodes, () -> recoveryTimer.findLeader(system), fleetSize, phase -> {
                         results.add(phase);
                         progress.print("%s", FleetPhase.formatRow(phase.cells()));
                         Files.writeString(file, results.toJson());
@@ -236,11 +237,13 @@ public final class SideBySide {
         }
     }
 
-    private LocalNodes nodesOf(SystemUnderTest system) {
+    private LocalNodes nodesOf(SystemKind kind, SystemUnderTest system) {
+        // Reports list memory by node name, and both kinds of the registry name their nodes alike.
+        String prefix = kind == SystemKind.MESHKIT_NO_LINKS ? "no-links-" : "";
         return new LocalNodes(
                 dataDirectory,
                 system.runningMembers().stream()
-                        .map(member -> new LocalNodes.Node(member.name(), member.pid()))
+                        .map(member -> new LocalNodes.Node(prefix + member.name(), member.pid()))
                         .toList(),
                 ProcFiles.ofThisMachine());
     }
@@ -252,9 +255,9 @@ public final class SideBySide {
      */
     private List<Target> openTargets(SystemKind kind, SystemUnderTest system, List<String> clientTransports)
             throws IOException {
-        LocalNodes nodes = nodesOf(system);
+        LocalNodes nodes = nodesOf(kind, system);
         List<Target> targets = new ArrayList<>();
-        if (kind == SystemKind.MESHKIT) {
+        if (kind.isRegistry()) {
             for (String transport : clientTransports) {
                 Driver driver = system.openDriver(dataset, transport, system.nodeNames());
                 // The last argument makes only the system's first target write the initial keys.

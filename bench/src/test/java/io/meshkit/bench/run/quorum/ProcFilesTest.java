@@ -53,6 +53,16 @@ class ProcFilesTest {
     }
 
     @Test
+    void sentPackets_addsTcpSegmentsAndUdpDatagrams() throws IOException {
+        Path net = Files.createDirectories(root.resolve("net"));
+        Files.writeString(
+                net.resolve("snmp"),
+                "Ip: OutRequests\nIp: 9\nTcp: InSegs OutSegs\nTcp: 7 100\nUdp: OutDatagrams NoPorts\nUdp: 20 5\n");
+        Files.writeString(net.resolve("snmp6"), "Udp6InDatagrams   \t8\nUdp6OutDatagrams  \t3\n");
+        assertThat(new ProcFiles(root).sentPackets()).isEqualTo(123);
+    }
+
+    @Test
     void processThatIsGone_costsNothing() {
         ProcFiles proc = new ProcFiles(root);
         assertThat(proc.cpuNanos(1)).isZero();
