@@ -53,7 +53,7 @@ public final class ConsulConnection implements AutoCloseable {
     }
 
     /** Connects if necessary, and returns the agent's port. */
-    synchronized int connect() throws IOException {
+    private int connect() throws IOException {
         if (socket.isConnected() && !socket.isClosed()) {
             return socket.getPort();
         }

@@ -1,19 +1,22 @@
 package io.meshkit.bench.systems;
 
+import com.google.gson.JsonParser;
 import io.omnirelay.transport.internal.formats.JsonWriter;
 import io.omnirelay.transport.internal.formats.Mapping;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A simulated application instance for the fleet benchmark that uses Consul. It registers a service with a TTL check at
- * a server's own agent, because one machine cannot run a client agent for each instance. It needs a second connection
- * for its blocking query, because Consul speaks only HTTP/1.1 without TLS.
+ * A simulated application instance for the fleet benchmark that uses Consul. One machine cannot run a client agent for
+ * each instance, so the instance writes its node, service and check to the catalog as its agent would, and renews a
+ * session as its lease. TTL checks at the servers' own agents would be unfair to Consul, because an agent writes its
+ * services to the catalog one at a time and blocks renewals meanwhile.
+ *
+ * <p>The blocking query needs a second connection, because Consul speaks only HTTP/1.1 without TLS.
  */
 final class ConsulInstance implements Instance {
     private final ConsulConnection calls;
@@ -27,41 +30,33 @@ final class ConsulInstance implements Instance {
 
     @Override
     public Lease register(String service, String id) throws IOException {
-        // One minute is the shortest time after which Consul removes a service, and the closest to our grace period.
-        Mapping check = Mapping.of("TTL", TTL.toSeconds() + "s")
-                .with("Status", "passing")
-                .with("DeregisterCriticalServiceAfter", "1m");
-        String definition = JsonWriter.compact(Mapping.of("ID", id)
-                .with("Name", service)
-                .with("Address", "192.0.2.1")
+        Mapping endpoint = Mapping.of("ID", id)
+                .with("Service", service)
                 .with("Port", 8443)
-                .with("Meta", Mapping.of("region", "eu").with("zone", "eu-1a"))
-                .with("Check", check));
-        AtomicInteger agentPort = new AtomicInteger(registerAtAgent(definition));
-        return () -> {
-            if (calls.connect() == agentPort.get()) {
-                return passCheck(id);
-            }
-            // Only the agent that has died knew the check.
-            agentPort.set(registerAtAgent(definition));
-            return true;
-        };
+                .with("Meta", Mapping.of("region", "eu").with("zone", "eu-1a"));
+        Mapping registration = Mapping.of("Node", id)
+                .with("Address", "192.0.2.1")
+                .with("Service", endpoint)
+                .with("Check", Mapping.of("Name", "alive").with("ServiceID", id).with("Status", "passing"));
+        calls.call("PUT", "/v1/catalog/register", JsonWriter.compact(registration));
+        // By default, a session depends on the gossip check, which a node without an agent does not have.
+        Mapping session = Mapping.of("Node", id)
+                .with("TTL", TTL.toSeconds() + "s")
+                .with("Checks", List.of())
+                .with("NodeChecks", List.of());
+        String sessionId = JsonParser.parseString(calls.call("PUT", "/v1/session/create", JsonWriter.compact(session)))
+                .getAsJsonObject()
+                .get("ID")
+                .getAsString();
+        return () -> renew(sessionId);
     }
 
-    /** Returns the port of the agent that has accepted the service. */
-    private int registerAtAgent(String definition) throws IOException {
-        int port = calls.connect();
-        calls.call("PUT", "/v1/agent/service/register", definition);
-        return port;
-    }
-
-    private boolean passCheck(String id) throws IOException {
+    private boolean renew(String sessionId) throws IOException {
         try {
-            calls.call("PUT", "/v1/agent/check/pass/service:" + id, "");
+            calls.call("PUT", "/v1/session/renew/" + sessionId, "");
             return true;
         } catch (ConsulConnection.StatusException e) {
-            // Consul 1.7 reports an unknown check with the status 500.
-            if (e.status == 404 || String.valueOf(e.getMessage()).contains("does not have associated TTL")) {
+            if (e.status == 404) {
                 return false;
             }
             throw e;

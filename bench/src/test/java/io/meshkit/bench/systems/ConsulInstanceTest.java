@@ -21,6 +21,7 @@ class ConsulInstanceTest {
     private record Response(int status, String body) {}
 
     private static final Response OK = new Response(200, "");
+    private static final Response SESSION = new Response(200, "{\"ID\":\"s1\"}");
 
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final List<HttpServer> servers = new ArrayList<>();
@@ -42,8 +43,8 @@ class ConsulInstanceTest {
     }
 
     @Test
-    void keepAlive_unknownCheck_isALostLease() throws Exception {
-        int port = serve(OK, OK, new Response(500, "CheckID \"service:a\" does not have associated TTL"));
+    void keepAlive_unknownSession_isALostLease() throws Exception {
+        int port = serve(OK, SESSION, OK, new Response(404, "not found"));
         try (Instance instance = new ConsulInstance(List.of(port))) {
             Instance.Lease lease = instance.register("web", "a");
             assertThat(lease.keepAlive()).isTrue();
@@ -52,17 +53,14 @@ class ConsulInstanceTest {
     }
 
     @Test
-    void keepAlive_afterTheAgentHasDied_registersAtTheNextOne() throws Exception {
-        try (Instance instance = new ConsulInstance(List.of(serve(OK), serve(OK, OK)))) {
+    void keepAlive_afterTheServerHasDied_usesTheNextOne() throws Exception {
+        try (Instance instance = new ConsulInstance(List.of(serve(OK, SESSION), serve(OK)))) {
             Instance.Lease lease = instance.register("web", "a");
             servers.removeFirst().stop(0);
             assertThatThrownBy(lease::keepAlive).isInstanceOf(IOException.class);
             assertThat(lease.keepAlive()).isTrue();
-            assertThat(lease.keepAlive()).isTrue();
         }
-        assertThat(requests)
-                .containsExactly(
-                        "/v1/agent/service/register", "/v1/agent/service/register", "/v1/agent/check/pass/service:a");
+        assertThat(requests).containsExactly("/v1/catalog/register", "/v1/session/create", "/v1/session/renew/s1");
     }
 
     /** Returns a response that is long enough for several chunks. */

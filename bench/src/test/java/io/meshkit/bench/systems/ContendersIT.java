@@ -92,7 +92,7 @@ class ContendersIT {
                 }));
                 // The watch does not say when it is open.
                 AtomicInteger number = new AtomicInteger();
-                Await.every(100).ignoreException(IOException.class).until(() -> {
+                Await.every(100).ignoreExceptionsInstanceOf(IOException.class).until(() -> {
                     var unused = provider.register("orders", "o-" + number.incrementAndGet());
                     return !changed.isEmpty();
                 });
@@ -102,7 +102,7 @@ class ContendersIT {
                 Instance.Lease lease = provider.register("orders", "kept");
                 system.kill(driver.leader());
 
-                assertThat(Await.every(100).ignoreException(IOException.class).until(lease::keepAlive, any -> true))
+                assertThat(Await.every(100).ignoreExceptionsInstanceOf(IOException.class).until(lease::keepAlive, any -> true))
                         .isTrue();
             }
         }
